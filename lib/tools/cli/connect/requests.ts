@@ -1,8 +1,9 @@
 /** The `samsa connect` subcommands that call the REST API of a Samsa or Kafka Connect worker. */
+import { setTimeout as delay } from 'node:timers/promises'
 import type { ConnectChangeFlags, ConnectFlags } from './flags.ts'
 import type { ConnectorFile } from '../../connect/config.ts'
 import { permission, showPreview } from '../shared/dry-run.ts'
-import { exit, Failure, usageFailure } from '../../common/failure.ts'
+import { exit, Failure, systemCode, usageFailure } from '../../common/failure.ts'
 import { print, printJson, say, table } from '../shared/output.ts'
 import { readConnectorFile } from './config-files.ts'
 
@@ -39,7 +40,7 @@ const exitCodes: Readonly<Record<number, number>> = {
   409: exit.conflict,
 }
 
-/** Sends a request, and retries it while the workers are rebalancing. Throws Failure. */
+/** Sends a request, and retries it while the worker is starting or rebalancing. Throws Failure. */
 async function callWorker<T>(flags: ConnectFlags, method: string, path: string, body?: object): Promise<T> {
   const given = flags.url ?? process.env['SAMSA_CONNECT'] ?? 'http://127.0.0.1:8083'
   if (!/^https?:/i.test(given) || !URL.canParse(given))
@@ -52,27 +53,34 @@ async function callWorker<T>(flags: ConnectFlags, method: string, path: string, 
     ...(login !== ':' && { authorization: `Basic ${Buffer.from(login).toString('base64')}` }),
   }
   const deadline = performance.now() + flags.timeout * 1000
-  for (;;) {
+  const hasTime = (): boolean => performance.now() + retryMs <= deadline
+  for (let attempt = 1; ; attempt++, await delay(retryMs)) {
     const response = await fetch(base.href.replace(/\/$/, '') + path, {
       method,
       headers,
       signal: AbortSignal.timeout(flags.timeout * 1000),
       ...(body !== undefined && { body: JSON.stringify(body) }),
     }).catch((error: unknown) => {
+      // Only a refused connection proves that the request has had no effect.
+      if (error instanceof Error && systemCode(error.cause) === 'ECONNREFUSED' && hasTime()) return undefined
       throw new Failure(exit.unreachable, `no worker is responding at ${base.href}.`, {
         advice: 'Start one with "samsa connect run", or specify one with --url.',
         detail: String(error instanceof Error ? (error.cause ?? error) : error),
       })
     })
+    if (response === undefined) {
+      if (attempt === 1)
+        say(`samsa: no worker is responding at ${base.href}. Retrying for up to ${flags.timeout} s (--timeout).`)
+      continue
+    }
     const { ok, status, statusText } = response
     const text = await response.text()
     const json = jsonOf(text)
     if (ok && (json !== undefined || text === '')) return json as T
     const message = (json as { readonly message?: string } | undefined)?.message ?? `${status} ${statusText}`
-    const mayRetry = status === 409 && /rebalanc|stale config/i.test(message)
-    if (!mayRetry || performance.now() + retryMs > deadline)
+    const mayRetry = status === 503 || (status === 409 && /rebalanc|stale config/i.test(message))
+    if (!mayRetry || !hasTime())
       throw new Failure(exitCodes[status] ?? exit.failed, ok ? `${base.href} is not a Connect worker.` : message)
-    await new Promise((resolve) => setTimeout(resolve, retryMs))
   }
 }
 
