@@ -23,7 +23,7 @@ const report = process.stderr.write.bind(process.stderr)
 const outcomes = []
 for (const words of await json(process.stdin)) {
   let [stderr, earlyExit] = ['', undefined]
-  process.stderr.write = (text) => Boolean((stderr += text))
+  process.stderr.write = (text) => Boolean((stderr += String(text)))
   process.exit = (code) => (earlyExit ??= code)
   const code = await runCommandLine(words)
   for (const stream of [process.stdout, process.stderr]) stream.removeAllListeners('error')

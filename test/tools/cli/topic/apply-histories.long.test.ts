@@ -112,7 +112,7 @@ async function runStep(cluster: Cluster, random: Seeded, step: number): Promise<
     seen.withKill++
   }
   // A run with a very short timeout may fail, but must not claim success either.
-  const hasty = random.below(3) === 0 ? apply(0.02) : undefined
+  const hasty = random.below(3) === 0 ? apply(0.02) : Promise.resolve('')
   const patient = Promise.all(Array.from({ length: runs }, () => apply(120)))
   const all = [patient, hasty, fault()]
   await Promise.allSettled(all).then(() => Promise.all(all))
