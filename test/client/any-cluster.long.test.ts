@@ -28,7 +28,6 @@ const writer = new Producer(common)
 const client = openCluster(common)
 // Without a node in this process, the clients would close themselves whenever no public call is pending.
 const allowExit = keepProcessAlive()
-t.setTimeout(600_000)
 t.teardown(async () => {
   allowExit()
   client.close()

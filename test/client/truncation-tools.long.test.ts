@@ -23,8 +23,6 @@ import { until } from '../support/waiting.ts'
 import { TruncatingTopic, uncleanTopicSettings } from './truncating-topic.ts'
 import type { Reader } from './side-by-side.ts'
 
-t.setTimeout(480_000)
-
 const cluster = await createCluster({
   nodes: 3,
   topics: { t: uncleanTopicSettings, mirrored: { replicas: 3 }, streamed: { replicas: 3 } },

@@ -23,7 +23,6 @@ import { Wire } from '../support/wire.ts'
 
 const requests = rounds(2000)
 const random = seeded(chooseSeed())
-t.setTimeout(0)
 
 async function start(t: Test, set: Readonly<Record<string, string>>, port?: number): Promise<NodeProcess> {
   const dataDir = await temporaryFolder()

@@ -101,7 +101,6 @@ function warnings(log: string): string {
   return lines.slice(-20).join('\n')
 }
 
-t.setTimeout(0)
 t.test(`a node survives ${requests} structurally invalid requests`, async (t) => {
   await loadCodecs()
   const random = seeded(chooseSeed())

@@ -128,7 +128,6 @@ async function read(sound: Sound, wire: Wire): Promise<Outcome> {
   return end < sound.end ? 'cut off at the end' : 'sound'
 }
 
-t.setTimeout(480_000)
 for (const ending of ['stop', 'kill'] as const) {
   t.test(`corruption is detected and never served (after ${ending})`, async (t) => {
     const random = seeded(chooseSeed())

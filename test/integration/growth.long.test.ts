@@ -4,8 +4,6 @@ import { assertMatch } from '../support/assertions.ts'
 import { noSmallDisk } from '../support/small-disk.ts'
 import { runGrowth } from './growth-run.ts'
 
-t.setTimeout(480_000)
-
 t.test('a cluster grows, restarts and shrinks without losing or stalling writes', { skip: noSmallDisk }, async (t) => {
   const { stdout, stderr } = await runGrowth()
   t.equal(stderr, '', 'every step succeeds, and all partitions accept writes after it')

@@ -65,7 +65,6 @@ async function underLoad(
   return { cluster, load }
 }
 
-t.setTimeout(480_000)
 t.test(
   'a leader that loses its disk under load restarts empty, and rejoins the ISR only after catching up',
   async (t) => {

@@ -9,8 +9,6 @@ import { type ClusterProcesses, startCluster } from '../support/cluster-processe
 import { runCommand } from '../support/commands.ts'
 import { until } from '../support/waiting.ts'
 
-t.setTimeout(480_000)
-
 /**
  * Timeouts that are long enough for a loaded machine not to cause fencing or elections. Stopped nodes are still
  * detected.

@@ -70,7 +70,6 @@ const ways: readonly {
   },
 ]
 
-t.setTimeout(480_000)
 const folder = await temporaryFolder()
 t.teardown(() => removeFolder(folder))
 const { tarball, files } = await packSamsa(folder)

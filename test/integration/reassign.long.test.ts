@@ -17,8 +17,6 @@ import { runCommand } from '../support/commands.ts'
 import { type ClusterProcesses, startCluster } from '../support/cluster-processes.ts'
 import { until } from '../support/waiting.ts'
 
-t.setTimeout(480_000)
-
 const partitions = [0, 1]
 const valueBytes = 1000
 /** Enough records that a throttled copy is still in progress when the test checks it. */

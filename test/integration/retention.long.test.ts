@@ -35,8 +35,6 @@ const restBytes = 70 * mb
 const retentionBytes = 4 * mb
 const segmentBytes = 1_048_576
 
-t.setTimeout(480_000)
-
 /** Returns the total size of the files in a folder. A file that is deleted in the meantime counts as 0. */
 async function bytesIn(folder: string): Promise<number> {
   let sum = 0

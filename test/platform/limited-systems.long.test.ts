@@ -6,8 +6,6 @@ import { assertMatch } from '../support/assertions.ts'
 import { runChild } from '../support/children.ts'
 import { removeFolder, samsa, temporaryFolder } from '../support/node-process.ts'
 
-t.setTimeout(300_000)
-
 /** Returns a function that runs `samsa` in a new folder. Every process runs `script` first. */
 async function samsaWith(t: Test, script: string) {
   const cwd = await temporaryFolder()

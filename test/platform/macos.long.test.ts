@@ -5,8 +5,6 @@ import { testClusterLifecycle } from './cluster-lifecycle.ts'
 import { imitateMacOs } from './macos-imitation.ts'
 import { readmeRun } from './readme-run.ts'
 
-t.setTimeout(600_000)
-
 const skip = process.platform !== 'linux' && 'the imitation of macOS needs Linux'
 
 t.test('in the macOS emulation', { skip, timeout: 600_000 }, async (t) => {

@@ -6,8 +6,6 @@ import { testClusterLifecycle } from './cluster-lifecycle.ts'
 import { readmeRun } from './readme-run.ts'
 import { startWine, withoutWine } from './wine.ts'
 
-t.setTimeout(600_000)
-
 t.test('under Wine', { skip: withoutWine, timeout: 600_000 }, async (t) => {
   const system = await startWine(t, resolve('bin/samsa.cjs'))
   await t.test('the commands in README.md work', (t) => runPage(t, 'README.md', { ...readmeRun, system }))

@@ -22,7 +22,6 @@ const limitMs = 240_000
 const group = { type: 'group', name: 'workers' } as const
 const deadLetterTopics = ['dlq.a', 'dlq.b']
 const idOf = (job: string): number => parseInt(job)
-t.setTimeout(0)
 
 /** Two worker processes, which are restarted when they crash. */
 class Workers {

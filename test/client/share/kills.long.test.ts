@@ -23,7 +23,6 @@ const workerCount = Number(process.env['SHARE_WORKERS'] ?? 8)
  */
 const steps = 50
 const limitMs = 300_000
-t.setTimeout(0)
 
 /** The last delivery, the first confirmation and the processing of each record, as the workers report them. */
 class Events {

@@ -3,8 +3,6 @@ import t from 'tap'
 import { chooseSeed } from '../../support/seed.ts'
 import { loadRackLoss } from './load.ts'
 
-t.setTimeout(240_000)
-
 t.test('a cluster loses and regains a rack without fencing a healthy broker, and its leaders return', async (t) => {
   const loseRack = await loadRackLoss()
   const { fencedHealthy, recovery } = await loseRack(chooseSeed(), 6, 60)

@@ -18,7 +18,6 @@ import { openTestStore, temporaryDirectory } from '../stores.ts'
 const seed = chooseSeed()
 const flips = rounds(120)
 // The timeout is long, because every bit flip copies and opens a store.
-t.setTimeout(480_000)
 
 /**
  * Flips one bit at a time in copies of a store. This runs in a separate process, because LevelDB aborts on out-of-order

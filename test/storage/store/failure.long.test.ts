@@ -31,7 +31,6 @@ import {
 } from '../stores.ts'
 
 // The timeout is long, because many processes are started and killed.
-t.setTimeout(480_000)
 const seed = chooseSeed()
 
 /** The record of a marker that aborts a transaction. */

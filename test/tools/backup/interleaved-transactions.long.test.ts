@@ -4,8 +4,6 @@ import { Producer } from '../../../lib/client/index.ts'
 import { chooseSeed, repeatRoundCommand, rounds, seeded } from '../../support/seed.ts'
 import { backUp, newLocation, start } from './support.ts'
 
-t.setTimeout(600_000)
-
 const random = seeded(chooseSeed())
 const firstTime = Date.now() - 600_000
 const steps = 200

@@ -3,8 +3,6 @@ import t from 'tap'
 import { ReadableEnds } from '../../../lib/client/admin/readable-ends.ts'
 import { backUp, fill, newLocation, rangesOf, start } from './support.ts'
 
-t.setTimeout(240_000)
-
 t.test('backward searches find the last records before an offset gap', async (t) => {
   const [{ client, producer, json, run }, location] = await Promise.all([
     start(t, { topics: { a: { partitions: 1 } } }),

@@ -14,8 +14,6 @@ import { startNodeProcess } from '../../support/node-process.ts'
 import { unpackFiles } from '../../support/packed-files.ts'
 import { json, newLocation, start, withAuthorizer } from './support.ts'
 
-t.setTimeout(240_000)
-
 const location = await newLocation(t)
 const folder = dirname(location)
 unpackFiles(JSON.parse(await readFile('test/tools/backup/written-by-0.4.0.json', 'utf8')), folder)

@@ -11,8 +11,6 @@ import { endWithTest } from '../../support/children.ts'
 import { runCommand } from '../../support/commands.ts'
 import { json, newLocation, run, start } from './support.ts'
 
-t.setTimeout(240_000)
-
 const location = await newLocation(t)
 
 async function up(name: string) {

@@ -8,8 +8,6 @@ import { s3Error, serve } from './http-server.ts'
 import { startMoto, withoutMoto } from './moto.ts'
 import { fill, json, newLocation, run, start } from './support.ts'
 
-t.setTimeout(240_000)
-
 const requestsPerToken = 4
 
 t.test('backup, verify, prune and restore outlast their tokens', { skip: withoutMoto }, async (t) => {

@@ -16,8 +16,6 @@ import {
 } from '../../support/node-process.ts'
 import { until } from '../../support/waiting.ts'
 
-t.setTimeout(480_000)
-
 let node: NodeProcess
 let folder: string
 

@@ -6,8 +6,6 @@ import { assertExcludes, assertMatch } from '../../support/assertions.ts'
 import { runChild } from '../../support/children.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 
-t.setTimeout(240_000)
-
 const onSmallDisk = 'mount -t tmpfs -o size=100m none "$0" && exec "$@"'
 const probe = spawnSync('unshare', ['-Urm', 'mount', '-t', 'tmpfs', 'none', '/mnt'])
 const skip = probe.status === 0 ? false : 'cannot mount a file system'

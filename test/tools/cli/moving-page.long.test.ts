@@ -8,8 +8,6 @@ import { runChild } from '../../support/children.ts'
 import { program, removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { promptedSteps } from '../../support/pages.ts'
 
-t.setTimeout(240_000)
-
 const plain = (output: string): string =>
   output.replaceAll(/[\d.]+ [kM]?B\b/g, 'SIZE').replaceAll(/[\d.]+ m?s\b/g, 'TIME')
 

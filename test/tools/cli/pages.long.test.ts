@@ -3,7 +3,6 @@ import t from 'tap'
 import { type PageRun, runPage } from '../../support/page-run.ts'
 import { pageSection } from '../../support/pages.ts'
 
-t.setTimeout(480_000)
 // The pages run concurrently, because they spend most of their time waiting for nodes.
 t.jobs = 3
 

@@ -19,8 +19,6 @@ import { until, within } from '../../support/waiting.ts'
 import { startMariadb, startPostgres } from './databases.ts'
 import { SourceTask } from './source-tasks.ts'
 
-t.setTimeout(300_000)
-
 const folder = await temporaryFolder()
 const file = (name: string): string => join(folder, name)
 const openssl = (command: string) => execFileSync('openssl', command.split(' '), { cwd: folder, stdio: 'pipe' })

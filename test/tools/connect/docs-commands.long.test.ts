@@ -11,8 +11,6 @@ import { promptedSteps } from '../../support/pages.ts'
 import { until } from '../../support/waiting.ts'
 import { valuesOf } from './workers.ts'
 
-t.setTimeout(240_000)
-
 t.test('the commands in docs/connect.md print the documented output', async (t) => {
   const [cluster, folder, port] = await Promise.all([createCluster(), temporaryFolder(), freePort()])
   const workers: Child[] = []

@@ -19,8 +19,6 @@ import { range } from '../../support/range.ts'
 import { until, within } from '../../support/waiting.ts'
 import { startWorker, valuesOf, type WorkerProcess } from './workers.ts'
 
-t.setTimeout(240_000)
-
 const cluster = await createCluster({
   topics: { numbers: {}, events: {}, large: {}, refused: {}, ahead: {}, expired: {}, overtaken: {} },
 })

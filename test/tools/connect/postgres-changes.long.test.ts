@@ -7,8 +7,6 @@ import { until } from '../../support/waiting.ts'
 import { postgresVersion, startPostgres } from './databases.ts'
 import { payload, SourceTask, taskTexts } from './source-tasks.ts'
 
-t.setTimeout(120_000)
-
 const server = await startPostgres()
 t.teardown(() => server?.stop())
 

@@ -7,8 +7,6 @@ import { until } from '../../support/waiting.ts'
 import { postgresVersion, startPostgres } from './databases.ts'
 import { payload, SourceTask } from './source-tasks.ts'
 
-t.setTimeout(300_000)
-
 const server = await startPostgres()
 t.teardown(() => server?.stop())
 const options = { skip: server === undefined && 'PostgreSQL is not installed' }

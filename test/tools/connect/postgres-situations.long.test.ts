@@ -6,8 +6,6 @@ import { until } from '../../support/waiting.ts'
 import { type DatabaseServer, startPostgres } from './databases.ts'
 import { payload, SourceTask } from './source-tasks.ts'
 
-t.setTimeout(300_000)
-
 const server = await startPostgres()
 t.teardown(() => server?.stop())
 

@@ -13,8 +13,6 @@ import { postgresVersion, startPostgres } from './databases.ts'
 import { creation, operations, setup, tableOf, types } from './postgres-types.ts'
 import { payload, SourceTask } from './source-tasks.ts'
 
-t.setTimeout(120_000)
-
 /** The types that differ from Debezium on purpose. docs/connect.md gives the reasons. */
 const others: Readonly<Record<string, string>> = {
   'sent as text, which is exact': 'numeric numeric[] interval varbit(10) varbit hstore point',

@@ -15,8 +15,6 @@ import { startMariadb, startPostgres } from './databases.ts'
 import { type PublishedConfig, published } from './published-configs.ts'
 import { startWorker, valuesOf } from './workers.ts'
 
-t.setTimeout(240_000)
-
 const [cluster, folder, postgres, mariadb] = await Promise.all([
   createCluster(),
   temporaryFolder(),

@@ -15,8 +15,6 @@ import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
 import { until } from '../../support/waiting.ts'
 
-t.setTimeout(120_000)
-
 const folder = await temporaryFolder()
 t.teardown(() => removeFolder(folder))
 

@@ -6,8 +6,6 @@ import { chooseSeed, repeatRoundCommand, rounds } from '../../support/seed.ts'
 import { startMariadb, startPostgres } from './databases.ts'
 import { findMismatch } from './sink-model.ts'
 
-t.setTimeout(600_000)
-
 const roundCount = rounds(4)
 const first = chooseSeed()
 

@@ -14,8 +14,6 @@ import { until } from '../../support/waiting.ts'
 import { startMariadb, startPostgres } from './databases.ts'
 import { openSink } from './open-sink.ts'
 
-t.setTimeout(120_000)
-
 const folder = await temporaryFolder()
 t.teardown(() => removeFolder(folder))
 

@@ -15,8 +15,6 @@ import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { until } from '../../support/waiting.ts'
 import { ask as askAt, startWorker, valuesOf } from './workers.ts'
 
-t.setTimeout(240_000)
-
 const cluster = await createCluster({ topics: { theirs: {} } })
 const folder = await temporaryFolder()
 const { bootstrap } = cluster

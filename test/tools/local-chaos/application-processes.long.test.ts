@@ -6,7 +6,6 @@ import { CommandProcesses } from '../../../lib/tools/local-chaos/application-pro
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { until } from '../../support/waiting.ts'
 
-t.setTimeout(120_000)
 const folder = await temporaryFolder()
 t.teardown(() => removeFolder(folder))
 

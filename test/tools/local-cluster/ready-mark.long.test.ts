@@ -8,8 +8,6 @@ import { runCommand } from '../../support/commands.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { until } from '../../support/waiting.ts'
 
-t.setTimeout(240_000)
-
 /** A stopped node that was once ready, and has lost its data. */
 async function lostNode(t: Test) {
   const folder = await temporaryFolder()

@@ -11,8 +11,6 @@ import { program } from '../../support/node-process.ts'
 import { rounds } from '../../support/seed.ts'
 import { until } from '../../support/waiting.ts'
 
-t.setTimeout(410_000)
-
 const topic = `moving-${process.pid}`
 const partitions = 3
 const everywhere = Array.from({ length: partitions }, (_, partition) => ({ topic, partition }))

@@ -3,8 +3,6 @@ import t from 'tap'
 import { assertMatch } from '../../support/assertions.ts'
 import { runChild } from '../../support/children.ts'
 
-t.setTimeout(300_000)
-
 const load = `
   const { createCluster } = await import('samsa/testing')
   const { Consumer, Producer, text } = await import('samsa')`

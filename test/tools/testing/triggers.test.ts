@@ -30,6 +30,8 @@ async function startMember(groupId: string) {
   await consumer.connect()
   await consumer.subscribe({ topic: 'orders' })
   await consumer.run({ autoCommit: false, eachMessage: async () => undefined })
+  // If the coordinator is not ready, run() resolves and kafkajs restarts later. Until then, it silently skips commits.
+  await until(`the member has joined ${groupId}`, () => memberIds.length > 0)
   return {
     consumer,
     memberIds,

@@ -4,8 +4,6 @@ import t from 'tap'
 import { Consumer, Producer } from '../../../lib/client/index.ts'
 import { createCluster } from '../../../lib/tools/testing/index.ts'
 
-t.setTimeout(180_000)
-
 t.test('verify injects kill-all', async (t) => {
   const cluster = await createCluster({ nodes: 3 })
   t.teardown(() => cluster.stop())

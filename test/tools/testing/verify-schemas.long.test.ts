@@ -5,8 +5,6 @@ import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { avro } from '../../node/registry/support.ts'
 import { assertRejects, containing } from '../../support/assertions.ts'
 
-t.setTimeout(180_000)
-
 t.test('verify encodes the sample and decodes the output', async (t) => {
   const cluster = await createCluster()
   t.teardown(() => cluster.stop())

@@ -84,7 +84,6 @@ async function rolledBackLeader(t, minInSync) {
   return { disks, start, stop, write, inSync, values, nodes }
 }
 
-t.setTimeout(300_000)
 for (const minInSync of [1, 2]) {
   t.test(`after the leader's disk is rolled back, the follower takes over (min ISR ${minInSync})`, async (t) => {
     const { start, inSync, values } = await rolledBackLeader(t, minInSync)

@@ -13,8 +13,6 @@ import { nodeArguments, program, removeFolder, samsa, temporaryFolder } from '..
 import { until } from '../../../support/waiting.ts'
 import { Wire } from '../../../support/wire.ts'
 
-t.setTimeout(120_000)
-
 /**
  * Opens 6 connections and waits until `answered` of them are served or closed. Returns how many are served, closed and
  * waiting.

@@ -6,7 +6,6 @@ import t from 'tap'
 import { assertMatch } from '../../../support/assertions.ts'
 import { removeFolder, samsa, temporaryFolder } from '../../../support/node-process.ts'
 
-t.setTimeout(400_000)
 t.jobs = 5
 const folder = await temporaryFolder()
 t.teardown(() => removeFolder(folder))

@@ -6,7 +6,6 @@ import t from 'tap'
 import { assertMatch } from '../../../support/assertions.ts'
 import { removeFolder, samsa, temporaryFolder } from '../../../support/node-process.ts'
 
-t.setTimeout(300_000)
 const folder = await temporaryFolder()
 t.teardown(() => removeFolder(folder))
 const env = { SAMSA_DIR: join(folder, 'samsa'), TMPDIR: folder, NO_COLOR: '1' }

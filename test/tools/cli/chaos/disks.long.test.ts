@@ -9,8 +9,6 @@ import { runCommand } from '../../../support/commands.ts'
 import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 import { until } from '../../../support/waiting.ts'
 
-t.setTimeout(480_000)
-
 const folder = await temporaryFolder()
 const dir = join(folder, 'c')
 const run = (command: string, input = '') =>

@@ -11,7 +11,6 @@ import { program, removeFolder, samsa, temporaryFolder } from '../../../support/
 import { pageSection } from '../../../support/pages.ts'
 import { startPostgres } from '../../connect/databases.ts'
 
-t.setTimeout(600_000)
 t.jobs = 6
 const folder = await temporaryFolder()
 const postgres = await startPostgres()

@@ -8,8 +8,6 @@ import { runCommand } from '../../../support/commands.ts'
 import { program, removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 import { until } from '../../../support/waiting.ts'
 
-t.setTimeout(480_000)
-
 interface VerdictShape {
   readonly passed: boolean
   readonly history: string

@@ -5,8 +5,6 @@ import { startCluster } from '../../../support/cluster-processes.ts'
 import { runCommand } from '../../../support/commands.ts'
 import { until } from '../../../support/waiting.ts'
 
-t.setTimeout(240_000)
-
 const cluster = await startCluster({
   roles: ['broker,controller', 'broker,controller', 'broker,controller', 'broker'],
   set: {

@@ -9,8 +9,6 @@ import { startChild } from '../../../support/children.ts'
 import { program } from '../../../support/node-process.ts'
 import { until, within } from '../../../support/waiting.ts'
 
-t.setTimeout(120_000)
-
 const partitions = (...numbers: number[]) => [{ topic: 'orders', partitions: numbers }]
 
 const member = (memberId: string, more: Partial<GroupMember> = {}): GroupMember => ({

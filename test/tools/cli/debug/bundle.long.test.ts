@@ -9,8 +9,6 @@ import { stdoutOf } from '../../../support/children.ts'
 import { runCommand } from '../../../support/commands.ts'
 import { removeFolder, samsa, temporaryFolder } from '../../../support/node-process.ts'
 
-t.setTimeout(240_000)
-
 /** Returns the passwords, the lines of the private keys, and the SCRAM keys that `samsa up --secure` has generated. */
 async function generatedSecrets(dir: string): Promise<Record<string, string[]>> {
   const entries = await readdir(dir, { recursive: true })

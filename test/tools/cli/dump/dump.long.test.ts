@@ -9,8 +9,6 @@ import { assertMatch, containing } from '../../../support/assertions.ts'
 import { runCommand } from '../../../support/commands.ts'
 import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 
-t.setTimeout(240_000)
-
 const cluster = await createCluster({ topics: { all: { partitions: 2, config: { 'retention.ms': -1 } } } })
 const folder = await temporaryFolder()
 t.teardown(() => Promise.all([cluster.stop(), removeFolder(folder)]))

@@ -9,7 +9,6 @@ import { type Child, isRunning, startChild } from '../../../support/children.ts'
 import { program, removeFolder, samsa, temporaryFolder } from '../../../support/node-process.ts'
 import { until } from '../../../support/waiting.ts'
 
-t.setTimeout(240_000)
 const folder = await temporaryFolder()
 t.teardown(() => removeFolder(folder))
 

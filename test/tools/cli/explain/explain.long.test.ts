@@ -6,8 +6,6 @@ import { runCommand } from '../../../support/commands.ts'
 import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 import { until } from '../../../support/waiting.ts'
 
-t.setTimeout(480_000)
-
 interface Shape {
   readonly isCurrent: boolean
   readonly events: readonly {

@@ -7,8 +7,6 @@ import { runCommand } from '../../../support/commands.ts'
 import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 import { until } from '../../../support/waiting.ts'
 
-t.setTimeout(240_000)
-
 t.test('a replica is reported for as long as a throttle stalls it', async (t) => {
   const folder = await temporaryFolder()
   const run = async (command: string, input = ''): Promise<string> => {

@@ -10,8 +10,6 @@ import { program } from '../../../support/node-process.ts'
 import { range } from '../../../support/range.ts'
 import { until, within } from '../../../support/waiting.ts'
 
-t.setTimeout(480_000)
-
 let cluster: ClusterProcesses
 const children: Child[] = []
 

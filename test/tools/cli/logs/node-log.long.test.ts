@@ -20,8 +20,6 @@ import {
 import { noSmallDisk, withOwnMounts } from '../../../support/small-disk.ts'
 import { until } from '../../../support/waiting.ts'
 
-t.setTimeout(480_000)
-
 async function folderOf(t: Test): Promise<string> {
   const folder = await temporaryFolder()
   t.teardown(() => removeFolder(folder))

@@ -8,8 +8,6 @@ import { runCommand } from '../../../support/commands.ts'
 import { removeFolder, startNodeProcess, temporaryFolder } from '../../../support/node-process.ts'
 import { within } from '../../../support/waiting.ts'
 
-t.setTimeout(240_000)
-
 t.test('produce limits in-flight data to the amount that the cluster can write in a few seconds', async (t) => {
   for (const rate of [10e3, 100e3, 100e6]) {
     let now = 0

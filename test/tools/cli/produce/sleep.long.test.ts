@@ -6,8 +6,6 @@ import { startChild } from '../../../support/children.ts'
 import { program, removeFolder, samsa, startNodeProcess } from '../../../support/node-process.ts'
 import { until } from '../../../support/waiting.ts'
 
-t.setTimeout(300_000)
-
 /** Moves the monotonic clock an hour ahead when the process continues, as the clock of macOS does after sleep. */
 const sleepForAnHour = `
   const now = performance.now.bind(performance)

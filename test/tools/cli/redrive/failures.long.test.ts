@@ -11,7 +11,6 @@ import { startChild } from '../../../support/children.ts'
 import { runCommand } from '../../../support/commands.ts'
 import { until } from '../../../support/waiting.ts'
 
-t.setTimeout(600_000)
 const { cluster, admin, producer, create, consumer, read, bootstrapServers } = await startQueues(t)
 const samsa = (...args: string[]) => runCommand([...args, '--bootstrap', bootstrapServers])
 const redrive = async (...args: string[]) => JSON.parse((await samsa('redrive', ...args, '--execute', '--json')).stdout)

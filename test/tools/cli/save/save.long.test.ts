@@ -7,8 +7,6 @@ import { stdoutOf } from '../../../support/children.ts'
 import { runCommand } from '../../../support/commands.ts'
 import { program, removeFolder, samsa, temporaryFolder } from '../../../support/node-process.ts'
 
-t.setTimeout(240_000)
-
 t.test('copies of a cluster that was saved during writes contain all acknowledged records', async (t) => {
   const home = await temporaryFolder()
   const run = (command: string, input = '') =>

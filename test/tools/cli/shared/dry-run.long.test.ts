@@ -25,8 +25,6 @@ const without: Readonly<Record<string, readonly string[]>> = {
   ],
 }
 
-t.setTimeout(480_000)
-
 t.test('every command that modifies a cluster has --dry-run', (t) => {
   const lacking = allCommands()
     .filter(({ name, has }) => effectOf(name, {}) !== 'reads' && !has('--dry-run') && !name.startsWith('chaos '))

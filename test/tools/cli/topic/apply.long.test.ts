@@ -7,8 +7,6 @@ import { runCommand } from '../../../support/commands.ts'
 import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 import { until } from '../../../support/waiting.ts'
 
-t.setTimeout(240_000)
-
 let folder: string
 
 /** Runs a command in the folder of the cluster. */

@@ -14,8 +14,6 @@ import { program, removeFolder, samsa, temporaryFolder } from '../../../support/
 import { pageSection } from '../../../support/pages.ts'
 import { until } from '../../../support/waiting.ts'
 
-t.setTimeout(480_000)
-
 interface Shape {
   readonly bootstrap: string
   readonly dir: string

@@ -8,8 +8,6 @@ import { runCommand } from '../../../support/commands.ts'
 import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 import { until, within } from '../../../support/waiting.ts'
 
-t.setTimeout(480_000)
-
 interface NodeShape {
   readonly id: number
   readonly port: number | null

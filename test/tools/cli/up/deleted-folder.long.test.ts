@@ -8,8 +8,6 @@ import { assertMatch } from '../../../support/assertions.ts'
 import { removeFolder, samsa, temporaryFolder } from '../../../support/node-process.ts'
 import { until } from '../../../support/waiting.ts'
 
-t.setTimeout(240_000)
-
 const folder = await temporaryFolder()
 const places = [join(folder, 'one'), join(folder, 'two')] as const
 const run = (place: string, ...words: readonly string[]) =>

@@ -9,8 +9,6 @@ import { isRunning, stdoutOf } from '../../../support/children.ts'
 import { runCommand } from '../../../support/commands.ts'
 import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 
-t.setTimeout(480_000)
-
 interface Shape {
   readonly bootstrap: string
   readonly dir: string
