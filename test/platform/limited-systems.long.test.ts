@@ -6,13 +6,12 @@ import { assertMatch } from '../support/assertions.ts'
 import { runChild } from '../support/children.ts'
 import { removeFolder, samsa, temporaryFolder } from '../support/node-process.ts'
 
-t.setTimeout(300_000)
-
 /** Returns a function that runs `samsa` in a new folder. Every process runs `script` first. */
 async function samsaWith(t: Test, script: string) {
   const cwd = await temporaryFolder()
   await writeFile(join(cwd, 'preload.cjs'), `const fs = require('fs'); ${script}`)
-  const env = { NODE_OPTIONS: `--require ${JSON.stringify(join(cwd, 'preload.cjs'))}` }
+  const options = `--require ${JSON.stringify(join(cwd, 'preload.cjs'))}`
+  const env = { NODE_OPTIONS: options, SAMSA_NODE_OPTIONS: options }
   const run = (words: string) => samsa(words.split(' '), { cwd, env })
   t.teardown(() => run('down --wipe --grace 1').then(() => removeFolder(cwd)))
   return run

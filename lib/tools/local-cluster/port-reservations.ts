@@ -20,12 +20,15 @@ interface NodePorts {
   readonly port: number | null
   readonly peerPort: number
   readonly httpPort?: number | null
+  readonly advertisedPorts?: Readonly<Record<string, number>> | undefined
 }
 
 const isInRange = (port: number): boolean => port >= lowestFree && port <= highestFree
 
 export function portsOf(nodes: readonly NodePorts[]): number[] {
-  return nodes.flatMap(({ port, peerPort, httpPort }) => [port ?? [], peerPort, httpPort ?? []].flat())
+  return nodes.flatMap(({ port, peerPort, httpPort, advertisedPorts = {} }) =>
+    [port ?? [], peerPort, httpPort ?? [], Object.values(advertisedPorts)].flat(),
+  )
 }
 
 const maxRecent = 64

@@ -8,8 +8,6 @@ import { runChild } from '../../support/children.ts'
 import { program, removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { promptedSteps } from '../../support/pages.ts'
 
-t.setTimeout(240_000)
-
 const plain = (output: string): string =>
   output.replaceAll(/[\d.]+ [kM]?B\b/g, 'SIZE').replaceAll(/[\d.]+ m?s\b/g, 'TIME')
 
@@ -46,7 +44,7 @@ t.test('the examples in docs/moving.md print the documented output', async (t) =
     }
     const script = `(${command.replaceAll('kafka:9092', kafka.bootstrap)}) 2>&1`
     const { stdout } = await runChild('/bin/sh', ['-c', script], { cwd: folder, env })
-    t.equal(plain(stdout), plain(expected), command)
+    t.equal(plain(stdout.replace(local.bootstrap, 'localhost:9092')), plain(expected), command)
   }
   const there = new Admin({ bootstrapServers: local.bootstrap })
   const offsets = (await there.listGroupOffsets('billing')).map(({ topic, nextOffset }) => [topic, nextOffset])

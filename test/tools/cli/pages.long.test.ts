@@ -3,7 +3,6 @@ import t from 'tap'
 import { type PageRun, runPage } from '../../support/page-run.ts'
 import { pageSection } from '../../support/pages.ts'
 
-t.setTimeout(480_000)
 // The pages run concurrently, because they spend most of their time waiting for nodes.
 t.jobs = 3
 
@@ -146,6 +145,8 @@ ${firstProgram('docs/testing-your-app.md', '## Inject faults')}`,
   'docs/command-line.md': {
     before: ['samsa up --nodes 1', 'samsa topic create test-1'],
     instead: {
+      'samsa profile create prod -b HOST:PORT --command-config FILE':
+        'export SAMSA_PROFILES_FILE=profiles.json; samsa profile create prod -b 127.0.0.1:1 --command-config /dev/null',
       'samsa produce --transaction': 'seq 9 | samsa produce orders --transaction',
       'samsa produce --json': 'samsa produce orders --json < record.json',
       'samsa consume --json': 'samsa consume orders --json --exit-at-end',
