@@ -114,6 +114,8 @@ async function outlast(
   }
   // One late failover, which a lossy link to the controller can cause, is more than 1% of so few writes.
   if (
+    partial.kind === 'lossy link' &&
+    partial.hitsController &&
     writers.some(
       ({ writes }, at) => isProtected(at) && timingProblem(writes, faultAt, limitMs, clock.monotonic() - 300, plan),
     )
