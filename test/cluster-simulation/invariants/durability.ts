@@ -38,7 +38,7 @@ export class Durability implements Invariants {
   readonly #fail: Fail
   readonly #committed = new Map<string, Committed>()
   readonly #incompleteLeaders = new Map<Partition, { readonly end: Offset; readonly problem: string }>()
-  /** The leader epochs of the unclean topic's only partition whose election the controller has recorded as unclean. */
+  /** The leader epochs of the unclean topic's only partition whose recorded election kind may lose records. */
   readonly #uncleanEpochs = new Set<LeaderEpoch>()
   /** Batches whose durability has not been checked yet. */
   readonly #unchecked = new Map<LogState, readonly BatchEntry[]>()
@@ -78,7 +78,8 @@ export class Durability implements Invariants {
       if (record.type !== 'partitionChange' || record.topicId !== topic?.topicId || record.leader === undefined)
         continue
       epoch++
-      if (record.election === 'unclean') this.#uncleanEpochs.add(epoch)
+      // The topic's only in-sync replica may lose its disk, which leads to an election among the last known replicas.
+      if (record.election === 'unclean' || record.election === 'lastKnown') this.#uncleanEpochs.add(epoch)
     }
   }
 
