@@ -13,5 +13,5 @@ export const joinedBytes = 4000
 export const minSegmentBytes = 1048576
 /** The step sizes of a compaction round. They are small, because appends wait for reads and replacements. */
 export const cleaningSizes = { readBytes: 256 << 10, replacementBytes: 512 << 10 }
-/** Fetching random bytes for many UUIDs at once is much cheaper than fetching them for each. */
+/** Fetching random bytes in bulk is much cheaper than fetching them for each UUID. */
 export const uuidsPerFetch = 256

@@ -1,6 +1,6 @@
 /**
  * Implements `--advertise`, for clients that know this machine by another name, such as host.docker.internal. They get
- * their own ports, because a forwarded connection looks like that of a local client, which cannot resolve the name.
+ * their own ports, because a forwarded connection seems to be from a local client, which cannot resolve the name.
  */
 import { isIP } from 'node:net'
 import { formatAddress } from '../../common/address.ts'

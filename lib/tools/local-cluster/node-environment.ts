@@ -1,6 +1,6 @@
 /** The environment that a node inherits from the command that starts it. */
 
-/** The options with which Yarn's Plug'n'Play locates packages, including those of Samsa. */
+/** The options with which Yarn's Plug'n'Play locates packages, including Samsa's dependencies. */
 const packageLoaders =
   /(?<!\S)(?:-r|--require|--(?:experimental-)?loader)[= ]+(?:"[^"]*\.pnp\.[\w.]+"|\S*\.pnp\.[\w.]+)(?!\S)/g
 

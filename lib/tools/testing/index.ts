@@ -28,7 +28,7 @@ export interface ClusterOptions {
   readonly port?: number
   /** The name by which containers reach this machine, such as `host.docker.internal`. See `Cluster.advertised`. */
   readonly advertise?: string
-  /** An address of this machine to listen on in addition to loopback, such as that of Docker's bridge on Linux. */
+  /** An address of this machine to listen on in addition to loopback, such as Docker's bridge address on Linux. */
   readonly host?: string
   /** Topics to create, keyed by name, or the path of a topics file. Other topics are created on first use. */
   readonly topics?: string | Readonly<Record<string, TopicOptions>>

@@ -11,7 +11,7 @@ const pollMs = 20
 
 /**
  * Waits until the live brokers have the metadata that is committed now. Throws if the active controller does not
- * respond, or if this client's own broker stays behind. It returns at once if the cluster does not describe its quorum,
+ * respond, or if this client's own broker stays behind. It does not wait if the cluster does not describe its quorum,
  * as with ZooKeeper or a hosted service.
  */
 export async function awaitCurrentMetadata(cluster: Cluster, timeoutMs: number): Promise<void> {

@@ -7,7 +7,7 @@ import { until } from '../../support/waiting.ts'
 const usage = watchProcessUsage()
 t.teardown(() => usage.close())
 
-t.test('the CPU time is that of the whole process, in milliseconds', async (t) => {
+t.test('the CPU time covers the whole process, in milliseconds', async (t) => {
   const totalMs = ({ user, system } = process.cpuUsage()) => (user + system) / 1000
   const [before, measured, after] = [totalMs(), usage.cpuMs(), totalMs()]
   t.ok(before <= measured && measured <= after, 'between two other readings', { before, measured, after })

@@ -1,4 +1,4 @@
-/** Runs the named test files one after another, each as a subtest. Starting a process costs more than most files. */
+/** Runs the named test files sequentially, each as a subtest. Starting a process costs more than most files. */
 import fs from 'node:fs/promises'
 import { syncBuiltinESMExports } from 'node:module'
 import { resolve } from 'node:path'

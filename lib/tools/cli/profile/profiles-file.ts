@@ -90,7 +90,7 @@ export function currentProfile(): Profile | undefined {
   return all.current === null ? undefined : requireProfile(all, all.current)
 }
 
-/** Changes the file atomically, also if other commands change it at the same time. Throws Failure. */
+/** Changes the file atomically, even if other commands change it at the same time. Throws Failure. */
 export async function updateProfiles(change: (before: Profiles) => Profiles): Promise<void> {
   const path = profilesPath()
   if (path === undefined) throw usageFailure('this user has no home directory.', 'Set SAMSA_PROFILES_FILE to a path.')

@@ -121,7 +121,7 @@ export function effectOnCluster(command: string, invocation: Invocation): Effect
   return effectOf(command, invocation)
 }
 
-/** The reaction to closed output: finish the work, or stop at once with a success or a failure. */
+/** The reaction to closed output: finish the work, or stop immediately with a success or a failure. */
 export type ClosedOutputRule = 'finish' | 'succeed' | 'fail'
 
 /** Returns what a command does if its reader closes the pipe, as `head` does. */
