@@ -85,7 +85,9 @@ export class PortSearch {
   /** Takes the first free and unreserved port at or after `preferred`, or any free port if it is 0. */
   async takeNear(preferred: number): Promise<number> {
     if (preferred === 0 || preferred > highestPort) return this.#any()
-    for (let port = preferred; port <= Math.min(preferred + 200, highestPort); port++) {
+    // A cluster near the end of the range must stay within it, because higher ports cannot be reserved.
+    const last = preferred <= highestFree + peerPortDistance ? highestFree : highestPort
+    for (let port = preferred; port <= Math.min(preferred + 200, last); port++) {
       if (!this.#taken.has(port) && (await claim(port))) return this.#add(port)
     }
     return this.#any()

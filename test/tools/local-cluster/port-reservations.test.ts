@@ -1,7 +1,7 @@
 /** Tests that every kind of cluster keeps its ports while its nodes are down. */
 import t from 'tap'
 import { writeState } from '../../../lib/tools/local-cluster/cluster-state.ts'
-import { isPortOfCluster, portsOf } from '../../../lib/tools/local-cluster/port-reservations.ts'
+import { highestFree, isPortOfCluster, portsOf } from '../../../lib/tools/local-cluster/port-reservations.ts'
 import { findFreePorts, freePort, PortSearch } from '../../../lib/tools/local-cluster/port-search.ts'
 import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { stdoutOf } from '../../support/children.ts'
@@ -50,4 +50,9 @@ t.test('the reservations of a cluster end when its directory is deleted', async 
   t.strictSame(await reserved(), [true, true])
   await removeFolder(dir)
   t.strictSame(await reserved(), [false, false])
+})
+
+t.test('a cluster at the end of the range gets ports that can be reserved', async (t) => {
+  const port = await new PortSearch().takeNear(highestFree + 500)
+  t.ok(port <= highestFree, `port ${port}`)
 })
