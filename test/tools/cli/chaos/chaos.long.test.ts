@@ -251,7 +251,8 @@ t.test(
     assertMatch(t, await must('chaos resume random'), /^Node 2 .+ resumed/)
     await refused('chaos kill leader:nothing/0 --timeout 3', 5, /topic "nothing" does not exist/)
     await refused('chaos kill leader:t/7', 5, /topic "t" has no partition 7: its only partition is 0/)
-    t.equal((await run('status')).code, 0)
+    // Exit code 1 reports a slow node or link, which a busy machine can cause for a while.
+    await until('status exits with 0', async () => (await run('status')).code === 0)
   },
 )
 

@@ -6,7 +6,7 @@ import t from 'tap'
 import { assertMatch, containing } from '../../../support/assertions.ts'
 import { runChild, startChild } from '../../../support/children.ts'
 import { checkCases } from '../../../support/combinations.ts'
-import { program } from '../../../support/node-process.ts'
+import { program, samsa } from '../../../support/node-process.ts'
 import { twoClusters } from './two-clusters.ts'
 
 const { cwd, dir, env, run, output, local, remote } = await twoClusters(t)
@@ -77,7 +77,9 @@ t.test('a client config may be a pipe, which can be read only once', async (t) =
 
 t.test('commands within exec use the temporary cluster, whatever profile is selected', async (t) => {
   const inner = `${process.execPath} ${program} topic delete remote --if-exists`
-  assertMatch(t, await run(`exec -- ${inner}`, { SAMSA_PROFILE: 'far' }), {
+  // A reused command process would not capture the output of a child.
+  const options = { cwd, env: { ...env, SAMSA_PROFILE: 'far' } }
+  assertMatch(t, await samsa(`exec -- ${inner}`.split(' '), options), {
     code: 0,
     stdout: 'Topic "remote" does not exist.\n',
   })
