@@ -3,6 +3,7 @@ import type { NodeStartFlags } from './flags.ts'
 import type { AppliedEnvironment } from './environment.ts'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { fstatSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { basename, resolve } from 'node:path'
 import { messageOf } from '../../../common/errors.ts'
@@ -49,14 +50,16 @@ export async function nodeStart(flags: StartFlags): Promise<void> {
   // The node's timers do not keep the process alive, but it must not exit while it waits for a disk.
   const alive = setInterval(() => undefined, 60_000)
   let environment: AppliedEnvironment | undefined
+  let logFile: LogFile | undefined
+  process.on('exit', () => logFile?.flushBeforeExit())
   try {
     const { entries, encoding } = await readConfigFile(flags.config)
     environment = await environmentOf(flags, entries)
     const config = resolveConfig(...configSources(flags, environment?.entries ?? entries))
     const level = config['samsa.log.level'] as LogLevel
-    const destination = flags.background === true ? backgroundLog(config['node.id']) : process.stdout
+    logFile = logFileOf(flags, config['node.id'])
     const logger = await createLogger(
-      process.stdout.isTTY ? { level, pretty: true } : { level, pretty: false, destination },
+      process.stdout.isTTY ? { level, pretty: true } : { level, pretty: false, destination: logFile ?? process.stdout },
     )
     if (encoding !== 'utf-8') logger.info({ file: flags.config, encoding }, 'config file is not in UTF-8')
     environment?.report(logger)
@@ -67,7 +70,7 @@ export async function nodeStart(flags: StartFlags): Promise<void> {
       config,
       logger,
       stop: stop.signal,
-      onFailure: exitAfterFailure,
+      onFailure: (error) => exitAfterFailure(error, logFile),
       ownsProcess: true,
       ...(initialVoters === undefined ? {} : { initialVoters }),
       ...(flags.background === true ? { runChaos, chaosNews } : {}),
@@ -95,6 +98,7 @@ export async function nodeStart(flags: StartFlags): Promise<void> {
     throw error
   } finally {
     clearInterval(alive)
+    await logFile?.flush()
   }
 }
 
@@ -116,11 +120,13 @@ async function chaosNews(): Promise<ChaosNews | undefined> {
   return (await import('../chaos/run-news.ts')).readNews(process.cwd())
 }
 
-/** The log file that "samsa up" has opened as stdout, with rotation. */
-function backgroundLog(nodeId: number): LogFile {
+/** Returns the log if stdout is a file. Only the file that "samsa up" has opened is rotated. */
+function logFileOf({ background }: StartFlags, nodeId: number): LogFile | undefined {
+  const { fd } = process.stdout
+  if (background !== true) return fstatSync(fd).isFile() ? new LogFile(fd) : undefined
   // The paths are relative, because the cluster directory may be renamed.
   const [path, olderPath] = [basename(logPath('.', nodeId)), basename(olderLogPath('.', nodeId))]
-  return new LogFile({ fd: process.stdout.fd, path, olderPath, maxBytes: maxLogBytes })
+  return new LogFile(fd, { path, olderPath, maxBytes: maxLogBytes })
 }
 
 /**
@@ -150,7 +156,8 @@ function exitWhenDirectoryIsDeleted(nodeId: number): void {
 }
 
 /** Exits without a graceful shutdown, because only a restart can recover the node. */
-function exitAfterFailure(error: Error): void {
+function exitAfterFailure(error: Error, logFile: LogFile | undefined): void {
+  logFile?.flushBeforeExit()
   process.stderr.write(`samsa: the node failed: ${error.message}\n`)
   process.exit(exit.failed)
 }

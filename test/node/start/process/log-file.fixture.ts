@@ -4,17 +4,19 @@
 import { openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { LogFile } from '../../../../lib/node/start/process/log-file.ts'
 
-const log = new LogFile({ fd: openSync('a.log', 'a'), path: 'a.log', olderPath: 'a.log.1', maxBytes: 50_000 })
-const write = (): void => {
+const log = new LogFile(openSync('a.log', 'a'), { path: 'a.log', olderPath: 'a.log.1', maxBytes: 50_000 })
+const write = () => {
   for (let at = 0; at < 400; at++) log.write(`${'x'.repeat(99)}\n`)
+  return log.flush()
 }
-write()
+await write()
 try {
   for (;;) writeFileSync('filler', Buffer.alloc(4096), { flag: 'a' })
 } catch {
   // The disk is full now.
 }
-write()
+await write()
 rmSync('filler')
 log.write('there is room\n')
+await log.flush()
 process.stdout.write(readFileSync('a.log', 'utf8'))

@@ -1,10 +1,13 @@
 /** The log file of a background node is bounded, and a full disk does not stop the node. */
 import { execFileSync } from 'node:child_process'
-import { appendFileSync, closeSync, openSync, readFileSync, statSync } from 'node:fs'
+import { appendFileSync, closeSync, createReadStream, openSync, readFileSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
 import { LogFile } from '../../../../lib/node/start/process/log-file.ts'
 import { createLogger } from '../../../../lib/node/start/process/logger.ts'
+import { isWindows } from '../../../../lib/platform/system.ts'
 import { assertMatch } from '../../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 import { noSmallDisk, withOwnMounts } from '../../../support/small-disk.ts'
@@ -14,9 +17,10 @@ t.test('rotates a log file at its size limit, even with other writers, and keeps
   t.teardown(() => removeFolder(dir))
   const [path, olderPath] = [join(dir, 'a.log'), join(dir, 'a.log.1')]
   const fd = openSync(path, 'a')
-  const log = new LogFile({ fd, path, olderPath, maxBytes: 1000 })
+  const log = new LogFile(fd, { path, olderPath, maxBytes: 1000 })
   const lines = Array.from({ length: 250 }, (_, at) => `line ${at}\n`)
   for (const line of lines) log.write(line)
+  await log.flush()
   closeSync(fd)
   t.ok(statSync(path).size <= 1010 && statSync(olderPath).size <= 1010)
   appendFileSync(path, 'of a crash\n')
@@ -40,9 +44,54 @@ t.test(
     )
     const end = said.trimEnd().split('\n').slice(-2)
     t.equal(end[1], 'there is room')
-    assertMatch(t, JSON.parse(end[0] ?? ''), { level: 40, lines: Number, msg: 'log lines could not be written' })
+    const lines = 800 - said.split('\n').filter((line) => line === 'x'.repeat(99)).length
+    assertMatch(t, JSON.parse(end[0] ?? ''), { level: 40, lines, msg: 'log lines could not be written' })
   },
 )
+
+t.test(
+  'a stalled file blocks no caller, and the lines that exceed the queue are counted',
+  { skip: isWindows && 'Windows has no mkfifo' },
+  async (t) => {
+    const dir = await temporaryFolder()
+    t.teardown(() => removeFolder(dir))
+    // A full pipe blocks its writer as a stalled disk does, until this thread reads from it.
+    const path = join(dir, 'pipe')
+    execFileSync('mkfifo', [path])
+    const fd = openSync(path, 'r+')
+    const reader = createReadStream('', { fd: openSync(path, 'r') })
+    const log = new LogFile(fd)
+    for (let at = 0; at < 200; at++) {
+      log.write(`${JSON.stringify({ at, text: 'x'.repeat(100_000) })}\n`)
+      await setImmediate()
+    }
+    const [read] = await Promise.all([text(reader), log.flush().then(() => closeSync(fd))])
+    const entries = read
+      .trimEnd()
+      .split('\n')
+      .map((line) => JSON.parse(line))
+    const kept = entries.flatMap(({ at }) => at ?? [])
+    t.strictSame(kept, [...kept.keys()])
+    t.strictSame(
+      entries.flatMap(({ lines }) => lines ?? []),
+      [200 - kept.length],
+    )
+  },
+)
+
+t.test('the waiting lines are written once if the process exits', async (t) => {
+  const dir = await temporaryFolder()
+  t.teardown(() => removeFolder(dir))
+  const path = join(dir, 'a.log')
+  const fd = openSync(path, 'a')
+  const log = new LogFile(fd)
+  log.write('the cause\n')
+  log.flushBeforeExit()
+  appendFileSync(path, 'the exit\n')
+  await log.flush()
+  closeSync(fd)
+  t.equal(readFileSync(path, 'utf8'), 'the cause\nthe exit\n')
+})
 
 t.test('repeated messages do not crowd out other log lines', async (t) => {
   const written: string[] = []
