@@ -424,7 +424,7 @@ export class Connection {
     }
     const pending = this.#pending[0]
     const during = pending === undefined ? '' : ` before it responded to ${pending.api.name} v${pending.version}`
-    const expected = pending?.api === apiVersions ? 'TLS' : 'SASL authentication'
+    const expected = pending?.api === apiVersions ? 'TLS' : 'SASL authentication, or be cut off from its cluster'
     const hint = this.#isServed || pending === undefined ? '' : `; it may expect ${expected}`
     this.#fail(new ClientError('closed', `Broker ${this.address} closed the connection${during}${hint}.`, error))
   }

@@ -29,7 +29,7 @@ export class BrokerCalls {
       })
   }
 
-  /** Fails the calls from or to a broker that has lost a leadership. A good peer is left to respond by itself. */
+  /** Fails the calls from or to a broker that has lost a leadership. Calls to a good peer continue. */
   leadersReplaced(replaced: ReadonlySet<NodeId>): void {
     for (const { to, reject } of this.#pending)
       if ((replaced.has(to) || replaced.has(this.#nodeId)) && !this.#isGood(to))

@@ -10,7 +10,7 @@ import type { BrokerContext } from './context.ts'
 import type { BrokerRegistration, ContactListener } from './membership/broker-registration.ts'
 import { ClientRedirects } from './membership/client-redirects.ts'
 
-/** The time in which waiting requests can fail with an error, which tells a client more than a disconnect. */
+/** The time in which waiting requests can fail with an error, which is more specific than a disconnect. */
 const disconnectDelayMs: Millis = 100
 
 /** Creates the watch, which is idle while the broker's heartbeats succeed. */

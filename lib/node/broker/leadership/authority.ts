@@ -6,7 +6,7 @@ import type { Clock, Timer } from '../../../common/deps.ts'
 import type { Millis, NodeId, Offset } from '../../../common/ids.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 
-/** A broker's right to answer from its own state. */
+/** A broker's right to respond from its own state. */
 export type Authority =
   | 'leased' // The controller has recently confirmed this broker's metadata.
   | 'survivor' // No reachable node has a controller, so no node is known to have newer metadata.
@@ -42,7 +42,7 @@ export interface AuthorityDeps {
   readonly sessionTimeoutMs: Millis
   /** The running clock, so that a pause of this process does not look like the silence of its peers. */
   readonly clock: Clock
-  readonly session: { readonly isSessionExpired: boolean; readonly isHeartbeatOverdue: boolean }
+  readonly session: Readonly<Record<'isSessionExpired' | 'isHeartbeatOverdue' | 'isFailingOver', boolean>>
   readonly image: () => MetadataImage
   readonly isConnected: (nodeId: NodeId) => boolean
   /** Resolves with undefined if the peer has not responded. */
@@ -102,8 +102,9 @@ export class AuthorityWatch {
       hasWaited: now - this.#askingSince >= sessionTimeoutMs / 4,
     })
     if (authority === 'survivor' && peers.length === 0) this.#lastAloneAt = now
-    // Restarted peers connect before they respond, and may get their leases first. That is no reason to drop clients.
-    const isRejoining = now - this.#lastAloneAt < sessionTimeoutMs
+    // Restarted peers connect before they respond, and any peer may get its lease from a new controller first. Neither
+    // is a reason to drop clients.
+    const isRejoining = now - this.#lastAloneAt < sessionTimeoutMs || session.isFailingOver
     this.current = authority === 'outdated' && isRejoining ? 'unconfirmed' : authority
     this.onCheck(this.current)
     this.#timer?.cancel()

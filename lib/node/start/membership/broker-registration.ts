@@ -75,6 +75,9 @@ export class BrokerRegistration {
   /** Whether the next heartbeat must not wait for its interval. */
   #hasNews = false
   #controller: NodeId | undefined
+  /** The latest known controller, which stays set during an election. */
+  #lastController: NodeId | undefined
+  #failoverAt: Millis = -Infinity
   /** Whether this node's own controller sent the latest renewal, and has stayed active since. */
   #isSelfRenewed = false
   /** This node's own controller cannot renew the lease with an earlier heartbeat. */
@@ -89,7 +92,7 @@ export class BrokerRegistration {
   constructor(options: RegistrationOptions, deps: RegistrationDeps) {
     this.#options = options
     this.#deps = deps
-    this.#controller = deps.quorum.leader
+    this.#controller = this.#lastController = deps.quorum.leader
     this.#lease = new Lease(options, {
       clock: deps.clock,
       appliedEndOffset: () => deps.quorum.appliedEndOffset,
@@ -124,6 +127,11 @@ export class BrokerRegistration {
   /** Whether half of the session has passed without a successful heartbeat. */
   get isHeartbeatOverdue(): boolean {
     return !this.#stopping && this.#deps.clock.monotonic() >= this.#lease.endsAt - this.#options.sessionTimeoutMs / 2
+  }
+
+  /** Whether another node has just been replaced as the controller, which explains a late heartbeat. */
+  get isFailingOver(): boolean {
+    return this.#deps.clock.monotonic() - this.#failoverAt < this.#options.sessionTimeoutMs / 2
   }
 
   /** Registers the broker, which starts out fenced. Throws StartError if the registration is rejected or times out. */
@@ -212,7 +220,11 @@ export class BrokerRegistration {
     if (this.#controller === nodeId && this.#lease.endsAt < Infinity) this.#lease.shorten(sessionTimeoutMs / 4)
     this.#controller = controller
     this.#isSelfRenewed = false
-    if (controller !== undefined) queueMicrotask(() => this.heartbeatSoon())
+    if (controller === undefined) return
+    if (this.#lastController !== controller && this.#lastController !== nodeId)
+      this.#failoverAt = this.#deps.clock.monotonic()
+    this.#lastController = controller
+    queueMicrotask(() => this.heartbeatSoon())
   }
 
   stop(): void {
@@ -328,7 +340,7 @@ export class BrokerRegistration {
   #renewLease(sentAt: Millis, { handoverEndOffset = 0, leaseEndOffset = 0, committedEndOffset = 0 }: Heartbeat): void {
     const { quorum, clock } = this.#deps
     const isOwn = this.#controller === this.#options.nodeId
-    // A controller that returns from a pause responds to its own broker before it has heard of its successor.
+    // A controller that returns from a pause responds to its own broker before it has learned of its successor.
     if (this.#isSelfRenewed && this.isSessionExpired)
       this.#selfRenewsFrom = clock.monotonic() + this.#options.sessionTimeoutMs / 4
     this.#isSelfRenewed = isOwn && sentAt >= this.#selfRenewsFrom

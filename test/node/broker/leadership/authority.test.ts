@@ -42,6 +42,18 @@ t.test('a survivor keeps its clients for one session after a peer has reconnecte
   t.strictSame(changes, { 0: 'unconfirmed', 500: 'survivor', 5100: 'unconfirmed', 7000: 'outdated' })
 })
 
+t.test('a broker keeps its clients while it reaches a new controller', async (t) => {
+  const session = { isSessionExpired: true, isHeartbeatOverdue: true, isFailingOver: true }
+  const image = () => ({ endOffset: 10, brokers: new Map() })
+  const watch = new AuthorityWatch({ nodeId: 1, sessionTimeoutMs: 2000, clock: new SimulatedClock(), session, image })
+  watch.controllerResponded(11)
+  watch.check()
+  t.equal(watch.current, 'unconfirmed')
+  session.isFailingOver = false
+  watch.check()
+  t.equal(watch.current, 'outdated')
+})
+
 t.test('each request needs the scope of the state that it relies on', async (t) => {
   const cases = [
     ['DescribeHealth', 0, {}, 'node'],
