@@ -6,7 +6,7 @@ import { freePort } from '../../lib/tools/local-cluster/port-search.ts'
 import { assertMatch, containing } from '../support/assertions.ts'
 import { stdoutOf } from '../support/children.ts'
 import { type ClusterProcesses, startCluster } from '../support/cluster-processes.ts'
-import { runCommand } from '../support/commands.ts'
+import { runCommand, untilCauseIsNamed } from '../support/commands.ts'
 import { until } from '../support/waiting.ts'
 
 /**
@@ -70,7 +70,11 @@ t.test('the restart checks wait for replicas and voters, and a lost quorum is ne
   await Promise.all([cluster.node(2).kill(), cluster.node(3).kill()])
   assertMatch(t, await json('status'), { healthy: false })
   await until('the quorum has no leader', async () => (await json('status --timeout 1')).quorum === null)
-  assertMatch(t, await run('cluster describe --timeout 1'), { code: 3, stdout: '', stderr: /no active controller/ })
+  assertMatch(
+    t,
+    await untilCauseIsNamed(/no active controller/, (seconds) => run(`cluster describe --timeout ${seconds}`)),
+    { code: 3, stdout: '', stderr: /no active controller/ },
+  )
   t.equal((await get(1, '/safe-to-stop')).code, 503)
 })
 

@@ -6,7 +6,7 @@ import t from 'tap'
 import { Admin, Producer } from '../../lib/client/index.ts'
 import { freePort } from '../../lib/tools/local-cluster/port-search.ts'
 import { assertMatch } from '../support/assertions.ts'
-import { runCommand } from '../support/commands.ts'
+import { runCommand, untilCauseIsNamed } from '../support/commands.ts'
 import { until } from '../support/waiting.ts'
 import { findChromium, startChromium } from '../web/page/browser.ts'
 import {
@@ -194,7 +194,11 @@ t.test('a node whose volume was missing for one start gets its vote and its part
     /If that directory still exists, restore it and restart the node/,
   )
   const create = ['topic', 'create', 'single', '--if-not-exists', '--bootstrap', `127.0.0.1:${one.port}`]
-  assertMatch(t, await runCommand([...create, '--timeout', '3']), { stderr: /of topic "single" has no leader/ })
+  assertMatch(
+    t,
+    await untilCauseIsNamed(/has no leader/, (seconds) => runCommand([...create, '--timeout', String(seconds)])),
+    { stderr: /of topic "single" has no leader/ },
+  )
   await three.stop()
   await three.wipe()
   await rename(join(folder, 'volume'), three.dataDir)

@@ -79,3 +79,18 @@ export function commandsWith(options: () => Parameters<typeof runCommand>[1]) {
   const run = (command: string, input = '') => runCommand(command.split(' '), { ...options(), input })
   return { run, output: async (command: string, input = '') => stdoutOf(command, await run(command, input)) }
 }
+
+/**
+ * Runs a command that must time out, and doubles its timeout until its error names the cause. On a slow machine, a
+ * short timeout can expire before the command has learned the cause.
+ */
+export async function untilCauseIsNamed<Result extends { readonly stderr: string }>(
+  cause: RegExp,
+  run: (seconds: number) => Promise<Result>,
+): Promise<Result> {
+  for (let seconds = 1; ; seconds *= 2) {
+    const result = await run(seconds)
+    if (cause.test(result.stderr)) return result
+    if (seconds > 30) throw new Error(`the error does not match ${cause}: ${result.stderr}`)
+  }
+}

@@ -3,7 +3,7 @@
  * hedges its requests, and avoids a broker that has returned stale metadata.
  *
  * - It asks a connected broker for metadata and coordinators, and connects to another one only if it has none.
- * - It looks up a broker again only after a disconnect, or after an error that says that the broker is the wrong one.
+ * - It looks up a broker again only after a disconnect, or after an error that indicates a wrong broker.
  * - It waits for a response until its request timeout, even if the broker has been replaced.
  */
 import { Connection } from '../../../lib/client/connection.ts'

@@ -32,7 +32,7 @@ t.test('each kind of failure is attributed to its file, and the later files stil
   t.strictSame(result, { hasFailed: true, files: Object.keys(failing) })
 })
 
-t.test('a file that ends the process fails the run', async (t) => {
+t.test('a file that calls process.exit fails the run', async (t) => {
   t.equal((await runTogether(t, { first: 't.pass()', exit: 'process.exit(0)', last: 't.pass()' })).hasFailed, true)
 })
 

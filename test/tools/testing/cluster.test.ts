@@ -87,7 +87,6 @@ t.test('nodes can be paused, isolated by a network partition, and given clock sk
   const cluster = await createCluster({
     nodes: 3,
     topics: { orders: { config: { 'message.timestamp.type': 'LogAppendTime' } } },
-    set: { 'broker.session.timeout.ms': 300, 'broker.heartbeat.interval.ms': 50 },
   })
   t.teardown(() => cluster.stop())
   const { admin, producer } = await clientsOf(t, cluster)

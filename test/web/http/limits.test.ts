@@ -12,7 +12,7 @@ import { assertMatch, assertRejects } from '../../support/assertions.ts'
 import { until } from '../../support/waiting.ts'
 import { askAt } from './node-http.ts'
 
-/** Starts a server with the given limits. `open` connects to the server and sends a text. */
+/** Starts a server with the given limits. `open` connects to the server and sends a string. */
 async function serve(t: Test, limits: ConstructorParameters<typeof HttpServer>[2]) {
   const options = { bootstrap: () => [], allowedHosts: [], node: undefined }
   const errors: string[] = []

@@ -112,7 +112,7 @@ export function effectOf(command: string, invocation: Invocation): Effect {
   return typeof rule === 'function' ? rule(invocation) : rule
 }
 
-/** Returns the effect on the selected cluster, or undefined if the command's own flags name all that it works on. */
+/** Returns the effect on the selected cluster, or undefined if the command's own flags name all its targets. */
 export function effectOnCluster(command: string, invocation: Invocation): Effect | undefined {
   const { data, bootstrapController, registry, from, to } = invocation
   if ((data ?? bootstrapController) !== undefined) return undefined

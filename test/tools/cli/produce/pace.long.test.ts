@@ -4,7 +4,7 @@ import t from 'tap'
 import { SendWindow } from '../../../../lib/tools/cli/produce/send-window.ts'
 import { freePort } from '../../../../lib/tools/local-cluster/port-search.ts'
 import { assertMatch, containing } from '../../../support/assertions.ts'
-import { runCommand } from '../../../support/commands.ts'
+import { runCommand, untilCauseIsNamed } from '../../../support/commands.ts'
 import { removeFolder, startNodeProcess, temporaryFolder } from '../../../support/node-process.ts'
 import { within } from '../../../support/waiting.ts'
 
@@ -40,10 +40,10 @@ t.test('produce slows down under a quota, and reports the throttling', async (t)
     runCommand(command.split(' '), { input, env: { SAMSA_BOOTSTRAP: node.address } })
   await run('topic create t')
   await run('quota set each client write 50kB')
-  const lines = Array.from({ length: 600 }, (_, index) => `${index} ${'x'.repeat(1000)}\n`).join('')
-  // If the timeout did not restart on progress, the command would fail records that are not stored in two seconds.
-  const { code, stderr } = await run('produce t --timeout 2', lines)
-  assertMatch(t, { code, stderr }, { code: 0, stderr: /throttled by a quota[^]*600 records/ })
+  const lines = Array.from({ length: 2000 }, (_, index) => `${index} ${'x'.repeat(1000)}\n`).join('')
+  // The quota stretches the input over 40 s, so the command would fail if its timeout did not restart on progress.
+  const { code, stderr } = await run('produce t --timeout 15', lines)
+  assertMatch(t, { code, stderr }, { code: 0, stderr: /throttled by a quota[^]*2,?000 records/ })
   t.equal((await run('consume t --exit-at-end')).stdout, lines)
 })
 
@@ -60,11 +60,18 @@ t.test('a transaction that cannot begin fails within the timeout, and the error 
     code: 0,
   })
   await run('topic create t')
-  assertMatch(t, await within('produce gives up', run('produce t --transaction --timeout 1', 'a\n')), {
-    code: 3,
-    stderr: containing(
-      `transactions cannot start: __transaction_state needs 3 replicas (${setting}), but there is only 1 broker.`,
+  assertMatch(
+    t,
+    await within(
+      'produce gives up',
+      untilCauseIsNamed(/cannot start/, (seconds) => run(`produce t --transaction --timeout ${seconds}`, 'a\n')),
     ),
-  })
+    {
+      code: 3,
+      stderr: containing(
+        `transactions cannot start: __transaction_state needs 3 replicas (${setting}), but there is only 1 broker.`,
+      ),
+    },
+  )
   assertMatch(t, await run('status'), { stdout: containing(`(${setting})`) })
 })

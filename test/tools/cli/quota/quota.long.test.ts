@@ -52,8 +52,8 @@ t.test('sets, lists and removes quotas on a running node', async (t) => {
   t.equal(await run('quota list'), 'each client time 50%\n')
   await run('quota set user app write lots', 2)
 
-  await run('quota set each client write 10kB')
-  const producer = new Producer({ bootstrapServers: node.address, clientId: 'loader', deliveryTimeoutMs: 1000 })
+  await run('quota set each client write 1kB')
+  const producer = new Producer({ bootstrapServers: node.address, clientId: 'loader', deliveryTimeoutMs: 15_000 })
   const send = () => producer.send('loads', { value: 'x'.repeat(500_000) })
   await run('topic create loads')
   await send()

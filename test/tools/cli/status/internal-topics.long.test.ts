@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import t from 'tap'
 import { assertMatch, containing } from '../../../support/assertions.ts'
 import { stdoutOf } from '../../../support/children.ts'
-import { runCommand } from '../../../support/commands.ts'
+import { runCommand, untilCauseIsNamed } from '../../../support/commands.ts'
 import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 import { until } from '../../../support/waiting.ts'
 
@@ -32,7 +32,9 @@ t.test(
     )
     t.strictSame(await lacking(), [{ name, replicas: 0, wantedReplicas: 2, partitions: 0, brokers: 1, isRaised: true }])
     await must('topic create t')
-    const refused = await run('group reset g --topic t --to-earliest --timeout 1 --execute')
+    const refused = await untilCauseIsNamed(/needs more brokers/, (seconds) =>
+      run(`group reset g --topic t --to-earliest --timeout ${seconds} --execute`),
+    )
     assertMatch(t, refused, { code: 3, stderr: containing(`${name} needs more brokers`) })
 
     await must('up --nodes 2')

@@ -43,7 +43,7 @@ const lines = allCommands().flatMap(({ name, words, has }) =>
 
 const { cwd, dir, env, output, local, remote } = await twoClusters(t)
 const finished = 42
-/** The exit codes of the handlers that check the cluster themselves. The worker ends because its port is in use. */
+/** The exit codes of the handlers that check the cluster themselves. The worker exits because its port is in use. */
 const realHandlers = { status: 0, 'connect run': 1 }
 
 async function runAll(chosen: typeof lines, flags: readonly string[], stdout: 'open' | 'closed') {

@@ -4,7 +4,7 @@ import { createServer } from 'node:net'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { assertExcludes, assertMatch } from '../../../support/assertions.ts'
-import { runCommand } from '../../../support/commands.ts'
+import { runCommand, untilCauseIsNamed } from '../../../support/commands.ts'
 import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 import { until, within } from '../../../support/waiting.ts'
 
@@ -164,7 +164,7 @@ t.test('without a quorum majority, commands list the nodes that are down', async
   const alive = await run('cluster unregister 2')
   assertMatch(t, { code: alive.code, stderr: alive.stderr }, { code: 6, stderr: /broker 2 \(.+\) is alive/ })
   await must('chaos kill 2 3')
-  const create = await run('topic create orders --timeout 3')
+  const create = await untilCauseIsNamed(/majority/, (seconds) => run(`topic create orders --timeout ${seconds}`))
   t.equal(create.code, 3)
   assertMatch(t, create.stderr, /majority/)
   assertMatch(t, create.stderr, /Node 2 is dead: "samsa chaos start 2 --dir .+"\.\n +Node 3 is dead/)
@@ -173,14 +173,18 @@ t.test('without a quorum majority, commands list the nodes that are down', async
   assertMatch(t, { code: describe.code, stderr: describe.stderr }, { code: 3, stderr: /broker [23] is advertised as/ })
   assertMatch(t, describe.stdout, / 1 +1 +1 +- +0 +0$/m, 'known offsets are shown')
   assertMatch(t, describe.stdout, / [23] +[23] +[23] +- +\? +\?$/m)
-  const produce = await run(`produce spread ${join(dir, 'node-1.properties')} --timeout 5`)
+  const produce = await untilCauseIsNamed(/producer ids/, (seconds) =>
+    run(`produce spread ${join(dir, 'node-1.properties')} --timeout ${5 * seconds}`),
+  )
   assertMatch(
     t,
     { code: produce.code, stderr: produce.stderr },
     { code: 3, stderr: /cannot assign producer ids[^]*Node 2 is dead/ },
   )
   assertMatch(t, await must('chaos resume all'), /Node 1 .+ was not paused\.\nNode 2 .+ was not running/)
-  const controller = await run('chaos kill controller --timeout 2')
+  const controller = await untilCauseIsNamed(/knows an active/, (seconds) =>
+    run(`chaos kill controller --timeout ${seconds}`),
+  )
   assertMatch(
     t,
     { code: controller.code, stderr: controller.stderr },

@@ -80,7 +80,7 @@ t.test('up names the cluster of a parent directory', async (t) => {
   assertMatch(t, stderr, containing(`a parent directory has the cluster ${dir}.`))
 })
 
-t.test('a failed start ends at once, and keeps the earlier settings', async (t) => {
+t.test('a failed start exits immediately, and keeps the earlier settings', async (t) => {
   await output('down --grace 1')
   const taken = `http://127.0.0.1:${(await requireState(dir)).nodes[0].httpPort}`
   assertMatch(t, await run(`up --set samsa.http.listener=${taken}`), { code: 2, stderr: /the same port/ })
