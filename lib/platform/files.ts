@@ -1,7 +1,7 @@
 /** File operations that behave differently on Windows, or on file systems with fewer features. */
 import { execFile } from 'node:child_process'
 import { type BigIntStats, fsync, ftruncate, type RmOptions, statSync } from 'node:fs'
-import { open, rename, rm, symlink, truncate, writeFile } from 'node:fs/promises'
+import { open, rename, rm, symlink, writeFile } from 'node:fs/promises'
 import { userInfo } from 'node:os'
 import { setTimeout as delay } from 'node:timers/promises'
 import { promisify } from 'node:util'
@@ -49,7 +49,7 @@ export function removePath(path: string, options: RmOptions = { recursive: true,
 
 /** Empties a file that is open for appending. On Windows, such a descriptor has no permission to truncate. */
 export function emptyAppendedFile(descriptor: number, path: string): Promise<void> {
-  return isWindows ? truncate(path, 0) : promisify(ftruncate)(descriptor, 0)
+  return isWindows ? writeFile(path, '') : promisify(ftruncate)(descriptor, 0)
 }
 
 /**
