@@ -57,9 +57,11 @@ export function limitOf({ kind: { isSlowPath }, hitsController }: PartialFault):
   return isSlowPath === 'always' || (isSlowPath !== undefined && hitsController) ? 5000 : 3000
 }
 
+export const javaTimeoutMs: Millis = 30_000
+
 /** Returns the clients' request timeout, which is Java's default unless a node stops responding to them. */
 export function requestTimeoutOf({ mode, kind, second }: PartialCase): Millis {
-  return mode === 'faults' && (kind.isSilent ?? second?.kind.isSilent) ? 2500 : 30_000
+  return mode === 'faults' && (kind.isSilent ?? second?.kind.isSilent) ? 2500 : javaTimeoutMs
 }
 
 /** Returns the replicas of the partition that a node leads at first. */

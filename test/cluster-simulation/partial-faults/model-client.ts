@@ -4,6 +4,8 @@
  *
  * - It asks a connected broker for metadata and coordinators, and connects to another one only if it has none.
  * - It looks up a broker again only after a disconnect, or after an error that indicates a wrong broker.
+ * - A share session keeps its leader after a disconnect, unless that broker has left the metadata. Its backoff
+ *   does not grow.
  * - It waits for a response until its request timeout, even if the broker has been replaced.
  */
 import { Connection } from '../../../lib/client/connection.ts'
@@ -17,13 +19,16 @@ import { delay } from '../../../lib/io/delay.ts'
 import { metadata } from '../../../lib/protocol/schemas/03-metadata.ts'
 import { findCoordinator } from '../../../lib/protocol/schemas/10-find-coordinator.ts'
 import { clientPort, random } from '../cluster.ts'
+import { javaTimeoutMs } from './cases.ts'
 
 /** The broker that a request needs. */
 export type Target =
   | 'any'
   | 'controller'
-  | { readonly topic: string; readonly partition: number }
+  | { readonly topic: string; readonly partition: number; readonly isShareSession?: true }
   | { readonly key: string; readonly keyType: 0 | 1 }
+
+const isShareSession = (target: Target) => typeof target !== 'string' && 'isShareSession' in target
 
 const lookupErrors: readonly ErrorName[] = [
   'NOT_LEADER_OR_FOLLOWER',
@@ -50,6 +55,8 @@ export class ModelClient {
   readonly #dialledAt = new Map<NodeId, Millis>()
   readonly #closed = new AbortController()
   #brokers: readonly NodeId[]
+  /** The leader that a share session will use once it gives up its current one. */
+  #leaderInMetadata: NodeId | undefined
 
   constructor(bootstrap: readonly NodeId[], timeoutMs: Millis) {
     this.#brokers = bootstrap
@@ -66,6 +73,7 @@ export class ModelClient {
     for (let failures = 1; ; failures++) {
       let id = this.#routes.get(route)
       try {
+        if (id === undefined) [id, this.#leaderInMetadata] = [this.#leaderInMetadata, undefined]
         id ??= await this.#lookUp(target)
         if (target !== 'any') this.#routes.set(route, id)
         return await attempt(await this.#connect(id))
@@ -75,10 +83,22 @@ export class ModelClient {
         if (!mayRetry || this.#closed.signal.aborted) throw error
         const failure = `${Math.round(clock.monotonic())} ${name ?? 'disconnect'} from ${id ?? 'a lookup'}`
         this.failures = [...this.failures.slice(-7), failure]
-        if (name === undefined || lookupErrors.includes(name)) this.#routes.clear()
-        await delay(clock, backoffMs(failures, name === 'CONCURRENT_TRANSACTIONS' ? 20 : 100, 250))
+        if (name === undefined ? !(await this.#keepsLeader(target, id)) : lookupErrors.includes(name))
+          this.#routes.clear()
+        await delay(
+          clock,
+          backoffMs(failures, name === 'CONCURRENT_TRANSACTIONS' ? 20 : 100, isShareSession(target) ? 100 : 250),
+        )
       }
     }
+  }
+
+  async #keepsLeader(target: Target, id: NodeId | undefined): Promise<boolean> {
+    if (!isShareSession(target) || id === undefined) return false
+    // A hung broker has left the metadata long before Java's timeout, for which the shorter one stands.
+    if (this.#timeoutMs < javaTimeoutMs) return false
+    this.#leaderInMetadata = await this.#lookUp(target).catch(() => undefined)
+    return this.#brokers.includes(id)
   }
 
   async #lookUp(target: Target): Promise<NodeId> {

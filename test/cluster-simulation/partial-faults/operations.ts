@@ -174,7 +174,7 @@ const shareMember: Operation = async ({ client, partition, busyTopicId: topicId,
     return session.held.length > 0 && result?.acknowledgeErrorCode === 0
   }
   return async () => {
-    while (!(await client.send({ topic: busyTopic, partition }, poll)));
+    while (!(await client.send({ topic: busyTopic, partition, isShareSession: true }, poll)));
   }
 }
 

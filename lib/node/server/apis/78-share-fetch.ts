@@ -7,7 +7,7 @@
  * v2: the record-limit acquire mode (KIP-1206), and the renewal of locks (KIP-1222).
  */
 import { ApiError, errorCode } from '../../../common/errors.ts'
-import { partitionKey, type TopicPartition } from '../../../common/ids.ts'
+import { type Millis, partitionKey, type TopicPartition } from '../../../common/ids.ts'
 import { acquireModes, fetchConcurrency, shareSessionEpochs } from '../../../common/share-groups.ts'
 import type { SessionResponse } from '../../broker/share/types.ts'
 import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
@@ -15,9 +15,16 @@ import { shareFetch } from '../../../protocol/schemas/78-share-fetch.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
 import { accessError, byTopic, noLeader, sessionFailure, sessionRequestOf } from './shared/share-sessions.ts'
 import { LeaderHints } from './shared/leader-hints.ts'
+import { delay } from '../../../io/delay.ts'
 
 type Response = ResponseInput<typeof shareFetch>
 type PartitionResponse = Response['responses'][number]['partitions'][number]
+
+/**
+ * The time for which an outdated broker delays its errors. Java's consumer retries without a backoff, and asks the
+ * broker with the fewest pending requests for metadata, which must not always be this one.
+ */
+const outdatedDelayMs: Millis = 100
 
 export function shareFetchApi(services: Services): ApiHandler {
   const { broker, config } = services
@@ -49,15 +56,22 @@ export function shareFetchApi(services: Services): ApiHandler {
         },
         context.signal,
       )
-      return buildResponse(
+      const response = buildResponse(
         result,
         session.sessionEpoch === shareSessionEpochs.open ? added : [],
         new LeaderHints(services),
         context.listener,
       )
+      if (services.isOutdated?.() === true && hasOnlyErrors(response))
+        await delay(services.clock, Math.min(request.maxWaitMs, outdatedDelayMs))
+      return response
     },
     errorResponse: (_request, error, message) => sessionFailure(error, message),
   })
+}
+
+function hasOnlyErrors({ responses }: Response): boolean {
+  return responses.every(({ partitions }) => partitions.every((partition) => partition.errorCode !== 0))
 }
 
 function validate({

@@ -55,6 +55,8 @@ export function isApiWithin(scope: Scope, api: string): boolean {
 /** Whether a broker that serves `scope` may handle a request. */
 export function isRequestWithin(scope: Scope, api: string, version: number, request: unknown): boolean {
   if (isApiWithin(scope, api)) return true
+  // Java's share consumer keeps its leader after a disconnect, until it gets an error or the broker is fenced.
+  if (api === 'ShareFetch' || api === 'ShareAcknowledge') return true
   // A client that knows only this broker needs the addresses of the others. In version 0, no topics means all topics.
   if (api === 'Metadata') return version > 0 && (request as RequestOf<typeof metadata>).topics?.length === 0
   if (api !== 'DescribeConfigs') return false

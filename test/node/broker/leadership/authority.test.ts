@@ -62,6 +62,7 @@ t.test('each request needs the scope of the state that it relies on', async (t) 
     ['Metadata', 1, { topics: null }, 'cluster'],
     ['DescribeConfigs', 1, { resources: [{ resourceType: 4, resourceName: '1' }] }, 'node'],
     ['DescribeConfigs', 1, { resources: [{ resourceType: 2, resourceName: 'a' }] }, 'cluster'],
+    ['ShareFetch', 1, {}, 'node'],
     ['Fetch', 4, {}, 'partitions'],
     ['FindCoordinator', 1, {}, 'cluster'],
     ['AnApiOfTheFuture', 0, {}, 'cluster'],
