@@ -146,7 +146,11 @@ t.test(
     t.comment(`${load.takeGap()} ms without an acknowledgement`)
     await until('the hung broker is fenced', async () => (await others[0]?.metadata())?.brokers.length === 2)
     controller.signal('SIGCONT')
-    await until('it is let in again', async () => (await others[0]?.metadata())?.brokers.length === 3)
+    await until('it is let in again', async () => (await others[0]?.metadata())?.brokers.length === 3).catch(
+      (cause) => {
+        throw new Error(`node ${controller.id} stays fenced:\n${controller.log.slice(-4000)}`, { cause })
+      },
+    )
     await load.stop()
     await haveAll(t, three.nodes, load.acknowledged)
   },

@@ -14,6 +14,8 @@ public class Operations {
   static String bootstrap, topic;
   static final int PARTITIONS = 6;
   static final byte[] VALUE = new byte[100];
+  /** The time for which the current thread sleeps between two operations. */
+  static final ThreadLocal<Integer> IDLE_MS = ThreadLocal.withInitial(() -> 0);
   static final Duration POLL = Duration.ofMillis(100);
 
   public static void main(String[] args) throws Exception {
@@ -41,7 +43,7 @@ public class Operations {
 
   static Runnable lane(String operation, Object name) {
     System.out.println(operation + "\t" + name);
-    return () -> System.out.println(operation + "\t" + name + "\t" + System.currentTimeMillis());
+    return () -> System.out.println(operation + "\t" + name + "\t" + System.currentTimeMillis() + "\t" + IDLE_MS.get());
   }
 
   static List<Runnable> lanes(String operation, Object name) {
@@ -51,13 +53,18 @@ public class Operations {
   }
 
   static void repeat(int intervalMs, Step step) {
-    Executors.newSingleThreadScheduledExecutor().scheduleWithFixedDelay(() -> {
-      try {
-        step.run();
-      } catch (Exception error) {
-        System.err.println(error);
+    Executors.newSingleThreadExecutor().submit(() -> {
+      IDLE_MS.set(intervalMs);
+      while (true) {
+        try {
+          step.run();
+          Thread.sleep(intervalMs);
+        } catch (Exception error) {
+          System.err.println(error);
+          Thread.sleep(100);
+        }
       }
-    }, 0, intervalMs, TimeUnit.MILLISECONDS);
+    });
   }
 
   static KafkaProducer<byte[], byte[]> producer(String... pairs) {
@@ -134,7 +141,7 @@ public class Operations {
       deletions.deleteRecords(Map.of(idle, RecordsToDelete.beforeOffset(++counts[0]))).all().get();
       deleted.run();
     });
-    repeat(200, () -> {
+    repeat(500, () -> {
       String name = topic + "-" + lane + "-" + counts[1]++;
       topics.createTopics(List.of(new NewTopic(name, 1, (short) 2))).all().get();
       topics.describeTopics(List.of(name)).allTopicNames().get();

@@ -12,21 +12,25 @@ bootstrap, topic, *keys = sys.argv[1:]
 config = {'bootstrap.servers': bootstrap, 'log_level': 0}
 partitions = range(6)
 value = b'x' * 100
+thread = threading.local()
 
 
 def lane(operation, name):
     os.write(1, f'{operation}\t{name}\n'.encode())
-    return lambda: os.write(1, f'{operation}\t{name}\t{time.time() * 1000:.0f}\n'.encode())
+    return lambda: os.write(1, f'{operation}\t{name}\t{time.time() * 1000:.0f}\t{thread.idle_ms}\n'.encode())
 
 
 def repeat(seconds, step):
     def loop():
+        thread.idle_ms = round(seconds * 1000)
         while True:
             try:
                 step()
             except KafkaException as error:
                 print(error, file=sys.stderr)
-            time.sleep(seconds)
+                time.sleep(0.1)
+            else:
+                time.sleep(seconds)
 
     threading.Thread(target=loop, daemon=True).start()
 
@@ -98,7 +102,7 @@ def administer(name, idle_group):
                 raise
             done()
 
-        repeat(0.3, step)
+        repeat(0.5, step)
 
     # A consumer requires stable offsets, because its default isolation level is read_committed.
     # The admin client crashes when its coordinator moves (confluentinc/librdkafka#5040).

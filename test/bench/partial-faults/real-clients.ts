@@ -1,14 +1,13 @@
 /**
  * Runs every kind of operation with the Java client or librdkafka. A program gets the addresses, a topic, and four keys
  * for each node. It declares each lane as "OPERATION<tab>LANE", prints "started", and then repeats a lane's line with a
- * timestamp for each success.
+ * timestamp for each success, and the time for which it then sleeps, which is not a pause.
  */
 import { spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import type { Millis } from '../../../lib/common/ids.ts'
 import { partitionOfKey } from '../../../lib/common/partition-of-key.ts'
 import { findCoordinator } from '../../../lib/protocol/schemas/10-find-coordinator.ts'
-import { longestGap, type Timed } from '../../support/steady-writer.ts'
 import { until } from '../../support/waiting.ts'
 import { ids } from './hosts.ts'
 import { bootstrap, clientOf } from './nodes.ts'
@@ -42,13 +41,13 @@ async function keysByNode(prefix: string): Promise<readonly string[]> {
 export async function startOperations([program = '', ...args]: readonly string[], topic: string, showsErrors: boolean) {
   const all = [...args, bootstrap, topic, ...(await keysByNode(topic))]
   const child = spawn(program, all, { stdio: ['pipe', 'pipe', showsErrors ? 'inherit' : 'ignore'] })
-  const lanes = new Map<string, { readonly operation: string; readonly successes: Timed[] }>()
+  const lanes = new Map<string, { readonly operation: string; readonly successes: { at: Millis; nextAt: Millis }[] }>()
   let hasStarted = false
   createInterface(child.stdout).on('line', (line) => {
-    const [operation = '', name, time] = line.split('\t')
+    const [operation = '', name, time, idleMs] = line.split('\t')
     if (name === undefined) hasStarted ||= line === 'started'
     else if (time === undefined) lanes.set(operation + name, { operation, successes: [] })
-    else lanes.get(operation + name)?.successes.push({ sentAt: Number(time), ackedAt: Number(time) })
+    else lanes.get(operation + name)?.successes.push({ at: Number(time), nextAt: Number(time) + Number(idleMs) })
   })
   const requireRunning = (): void => {
     const ending = child.exitCode ?? child.signalCode
@@ -66,8 +65,11 @@ export async function startOperations([program = '', ...args]: readonly string[]
       requireRunning()
       const worst = new Map<string, Pause>()
       for (const { operation, successes } of lanes.values()) {
-        const ms = longestGap(successes, from, to)
-        const isStuck = to - (successes.at(-1)?.sentAt ?? from) >= ms
+        const waits = successes.map(
+          ({ nextAt }, i) => Math.min(successes[i + 1]?.at ?? to, to) - Math.max(nextAt, from),
+        )
+        const ms = Math.max(0, ...waits)
+        const isStuck = waits.at(-1) === ms
         if (ms >= (worst.get(operation)?.ms ?? 0)) worst.set(operation, { ms, isStuck })
       }
       return worst

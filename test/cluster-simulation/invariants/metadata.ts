@@ -10,6 +10,8 @@ export class Metadata implements Invariants {
   readonly #fail: Fail
   /** The first image that any node had at each offset. Images are immutable. */
   readonly #images = new Map<Offset, { readonly id: NodeId; readonly image: MetadataImage }>()
+  /** The parts of images that are known to be equal. Most parts are shared with the previous image. */
+  readonly #equal = new WeakMap<object, object>()
 
   constructor(internals: Internals, fail: Fail) {
     this.#internals = internals
@@ -28,7 +30,7 @@ export class Metadata implements Invariants {
         this.#fail(`the metadata at offset ${image.endOffset}: ${problem}`)
       return
     }
-    const path = firstDifference(first.image, image)
+    const path = firstDifference(first.image, image, this.#equal)
     if (path !== undefined)
       this.#fail(`the metadata at offset ${image.endOffset} differs on nodes ${first.id} and ${id}: image${path}`)
   }
@@ -52,14 +54,16 @@ const fieldsOf = (value: object): Readonly<Record<string, unknown>> =>
   (isMap(value) ? Object.fromEntries(value) : value) as Readonly<Record<string, unknown>>
 
 /** Returns the path and values of the first difference, or undefined if there is none. Map order is ignored. */
-export function firstDifference(one: unknown, other: unknown): string | undefined {
+export function firstDifference(one: unknown, other: unknown, equal?: WeakMap<object, object>): string | undefined {
   if (one === other) return undefined
   if (typeof one !== 'object' || typeof other !== 'object' || one === null || other === null)
     return ` is ${JSON.stringify(one)} and ${JSON.stringify(other)}`
+  if (equal?.get(other) === one || equal?.get(one) === other) return undefined
   const [ones, others] = [fieldsOf(one), fieldsOf(other)]
   for (const key in { ...ones, ...others }) {
-    const path = firstDifference(ones[key], others[key])
+    const path = firstDifference(ones[key], others[key], equal)
     if (path !== undefined) return `.${key}${path}`
   }
+  equal?.set(other, one)
   return undefined
 }
