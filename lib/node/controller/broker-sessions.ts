@@ -31,6 +31,7 @@ interface Session {
   contactMs: Millis
   /** Whether there was a heartbeat in this epoch. */
   heard: boolean
+  isSuspected: boolean
   disconnectedMs: Millis | undefined
   /**
    * The incarnation that has connected since the last heartbeat. If it is not the registered one, the broker has
@@ -76,6 +77,12 @@ export class BrokerSessions {
     if (session !== undefined) session.disconnectedMs ??= nowMs
   }
 
+  /** Records that most brokers cannot reach a broker, which halves the time for its first heartbeat again. */
+  suspect(brokerId: NodeId): void {
+    const session = this.#sessions.get(brokerId)
+    if (session !== undefined) session.isSuspected = true
+  }
+
   /** Removes the session of an unregistered broker. */
   remove(brokerId: NodeId): void {
     this.#sessions.delete(brokerId)
@@ -119,11 +126,19 @@ export class BrokerSessions {
       : Math.min(silent, session.disconnectedMs + this.#limits.graceMs)
   }
 
-  #silentAt({ contactMs, heard }: Session): Millis {
-    return contactMs + (heard ? this.#limits.timeoutMs : this.#limits.timeoutMs / 2)
+  #silentAt({ contactMs, heard, isSuspected }: Session): Millis {
+    return contactMs + (heard ? this.#limits.timeoutMs : this.#limits.timeoutMs / (isSuspected ? 4 : 2))
   }
 }
 
 function fresh(brokerEpoch: BrokerEpoch, nowMs: Millis, heard: boolean): Session {
-  return { brokerEpoch, contactMs: nowMs, heard, disconnectedMs: undefined, peer: undefined, expired: false }
+  return {
+    brokerEpoch,
+    contactMs: nowMs,
+    heard,
+    isSuspected: false,
+    disconnectedMs: undefined,
+    peer: undefined,
+    expired: false,
+  }
 }

@@ -117,6 +117,9 @@ export class ActiveController {
       nodeId,
       clock,
       replace: (brokerId) => this.#decideOwn({ kind: 'replaceSlowLeader', brokerId }),
+      voters: () => replica.status().voters.map(({ id }) => id),
+      resign: () => replica.resign(),
+      suspect: (brokerId) => this.#sessions.suspect(brokerId),
     })
     this.#unsubscribe = replica.onStatus(() => this.#statusChanged())
     this.#statusChanged()

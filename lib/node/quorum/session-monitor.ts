@@ -55,6 +55,12 @@ export class SessionMonitor {
     this.#sessions?.touch(brokerId, brokerEpoch, this.#deps.clock.monotonic())
   }
 
+  /** See `BrokerSessions.suspect`. */
+  suspect(brokerId: NodeId): void {
+    this.#sessions?.suspect(brokerId)
+    this.#schedule()
+  }
+
   /** Removes the session of an unregistered broker. */
   forget(brokerId: NodeId): void {
     this.#sessions?.remove(brokerId)

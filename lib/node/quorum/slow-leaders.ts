@@ -1,7 +1,7 @@
 /** Collects the verdicts of brokers on the active controller, and starts the handover from a leader that complains. */
 import type { Clock } from '../../common/deps.ts'
 import type { Millis, NodeId, Offset } from '../../common/ids.ts'
-import { demotedBrokers } from '../controller/bad-links.ts'
+import { demotedBrokers, isCutOff } from '../controller/bad-links.ts'
 import { isUnfenced } from '../controller/broker-state.ts'
 import { BrokerVerdicts, type VerdictsOf } from '../controller/broker-verdicts.ts'
 import type { Heartbeat } from '../controller/brokers.ts'
@@ -14,6 +14,11 @@ export interface SlowLeaderDeps {
   readonly clock: Clock
   /** Decides `replaceSlowLeader`. Never rejects. */
   readonly replace: (brokerId: NodeId) => Promise<void>
+  readonly voters: () => readonly NodeId[]
+  /** Gives up the leadership of the metadata quorum. */
+  readonly resign: () => void
+  /** See `BrokerSessions.suspect`. */
+  readonly suspect: (brokerId: NodeId) => void
 }
 
 /** The handovers of one controller. */
@@ -43,6 +48,15 @@ export class SlowLeaders {
       this.demoted = demotedBrokers(image, this.verdictsOf(image), this.#deps.nodeId, before)
     if (complains) this.#replace(brokerId)
     for (const id of this.demoted) if (id === brokerId || !before.includes(id)) this.#replace(id)
+    if (complains) for (const id of verdicts?.slowPeers ?? []) this.#checkAccused(id, image)
+  }
+
+  #checkAccused(id: NodeId, image: MetadataImage): void {
+    const { nodeId, voters, resign, suspect } = this.#deps
+    if (!isCutOff(id, id === nodeId ? voters() : [...image.brokers.keys()], this.verdictsOf(image))) return
+    // Every lease and every repair would have to pass through the slow links of this controller.
+    if (id === nodeId) queueMicrotask(resign)
+    else suspect(id)
   }
 
   #replace(brokerId: NodeId): void {

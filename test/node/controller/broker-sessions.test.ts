@@ -93,3 +93,12 @@ t.test('a connection from a restarted broker process shows that the previously r
   t.strictSame([sessions.deadline(), sessions.expired(9999)], [undefined, []])
   t.end()
 })
+
+t.test('a suspicion shortens the wait for a first heartbeat, but never a lease that was granted', async (t) => {
+  const sessions = new BrokerSessions(limits, [broker(1)], 0)
+  sessions.suspect(1)
+  t.equal(sessions.deadline(), 750)
+  sessions.touch(1, 1, 100)
+  sessions.suspect(1)
+  t.equal(sessions.deadline(), 3100)
+})

@@ -1,7 +1,7 @@
 /** The controller replaces a slow or cut-off leader only with a replica whose links are proven. */
 import t from 'tap'
 import { maintenanceConfig } from '../../../lib/common/maintenance.ts'
-import { demotedBrokers } from '../../../lib/node/controller/bad-links.ts'
+import { demotedBrokers, isCutOff } from '../../../lib/node/controller/bad-links.ts'
 import { Cluster, noChange } from './cluster.ts'
 
 /** Creates a partition that broker 1 leads. Each broker considers all others good, apart from `slow` and `own`. */
@@ -95,4 +95,23 @@ t.test('a demoted broker hands over to the best connected replica, and maintenan
   const resources = [{ resourceType: 'broker', resourceName: '', changes }]
   cluster.do({ kind: 'alterConfigs', resources, replace: false, validateOnly: false })
   t.equal(cluster.found('a').leader, 2)
+})
+
+t.test('a broker is cut off only in the view of a well-connected majority', async (t) => {
+  const cases = [
+    ['both peers complain', { slow: { 2: [1], 3: [1] } }, true],
+    ['the broker is silent', { slow: { 2: [1], 3: [1] }, silent: [1] }, true],
+    ['one bad link', { slow: { 1: [2], 2: [1] } }, false],
+    ['all links are slow', { slow: { 2: [1, 3], 3: [1, 2] } }, false],
+    ['the broker is overloaded', { slow: { 2: [1], 3: [1] }, own: { 1: 'slow' } }, false],
+    ['a probation', { slow: { 2: [1], 3: [1] }, recovered: { 3: [1] } }, false],
+  ] as const
+  for (const [name, given, expected] of cases) {
+    const { verdicts } = clusterWith(given)
+    t.equal(
+      isCutOff(1, [1, 2, 3], (id) => verdicts.get(id)),
+      expected,
+      name,
+    )
+  }
 })
