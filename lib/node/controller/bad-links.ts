@@ -26,12 +26,12 @@ function badLinks(image: MetadataImage, verdictsOf: VerdictsOf): readonly (reado
   })
 }
 
-/** Whether a majority of `nodes` has a good link to each other, and a slow one to a broker that is not slow itself. */
+/** Whether a majority of `nodes` has a good link to each other, and considers a broker slow. */
 export function isCutOff(id: NodeId, nodes: readonly NodeId[], verdictsOf: VerdictsOf): boolean {
   const currentOf = withoutProbations(verdictsOf)
   const accusers = nodes.filter((node) => currentOf(node)?.slowPeers.includes(id) === true)
   const connected = accusers.filter((node) => currentOf(node)?.goodPeers.some((peer) => accusers.includes(peer)))
-  return currentOf(id)?.own !== 'slow' && 2 * connected.length > nodes.length
+  return 2 * connected.length > nodes.length
 }
 
 /** Lists the slow brokers and the bad links. */

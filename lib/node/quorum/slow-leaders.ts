@@ -54,7 +54,7 @@ export class SlowLeaders {
   #checkAccused(id: NodeId, image: MetadataImage): void {
     const { nodeId, voters, resign, suspect } = this.#deps
     if (!isCutOff(id, id === nodeId ? voters() : [...image.brokers.keys()], this.verdictsOf(image))) return
-    // Every lease and every repair would have to pass through the slow links of this controller.
+    // Every lease and every repair would have to wait for this controller.
     if (id === nodeId) queueMicrotask(resign)
     else suspect(id)
   }

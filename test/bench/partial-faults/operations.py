@@ -108,7 +108,9 @@ def administer(name, idle_group):
     # The admin client crashes when its coordinator moves (confluentinc/librdkafka#5040).
     consumer, fetched = Consumer({**config, 'group.id': idle_group}), lane('stable offsets', name)
     repeat(0.2, lambda: (consumer.committed([TopicPartition(topic, 0)]), fetched()))
-    start('DeleteRecords', lambda admin, n: admin.delete_records([TopicPartition(f'{topic}-idle', name, n)]))
+    # By default, the admin client waits 60 s for a dead leader instead of looking for its successor.
+    idle = lambda n: [TopicPartition(f'{topic}-idle', name, n)]
+    start('DeleteRecords', lambda admin, n: admin.delete_records(idle(n), request_timeout=1))
     start(
         'topics',
         lambda admin, n: admin.create_topics([NewTopic(f'{topic}-{name}-{n}', 1, 2)]),

@@ -7,7 +7,7 @@
  *        [--operations] [--java FOLDER]
  *
  * Without --librdkafka, the client abandons a leader as soon as any node knows its successor, which measures the
- * cluster alone. With --kafka-libs, the same rows then run on Kafka.
+ * cluster alone. With --kafka-libs, the same rows then run on Kafka; with --program none, only on Kafka.
  *
  * With --operations, librdkafka and the Java client from the jars in --java run every kind of operation, and each fault
  * gets a new cluster. The exit code is then 1 if Samsa misses a limit.
@@ -44,6 +44,8 @@ const { values: options } = parseArgs({
   },
 })
 const hosts = new Hosts(options.namespaces ?? `samsa-${process.pid}`)
+/** The interval of librdkafka's lookups of leaders (rd_kafka_1s_tmr_cb) and coordinators (rkcg_coord_query_intvl). */
+const librdkafkaLookupMs = 1000
 const assignments = [0, 1, 2, 3, 4, 5].map((partition) => ids.map((id) => ((id + partition) % 3) + 1))
 
 /** Starts writing. Returns a function that stops, and returns the writes of each partition in wall-clock time. */
@@ -159,9 +161,10 @@ async function measureOperations(row: Row, _: string, nodes: Nodes, isSamsa: boo
   await sleep(Number(options.seconds) * 1000)
   const lines = clients.map(({ name, pauses, stop }) => {
     const beforeMs = Math.max(...[...pauses(quietAt, faultAt).values()].map(({ ms }) => ms))
+    const limitMs = row.limitMs + (name === 'librdkafka' ? librdkafkaLookupMs : 0)
     const cells = [...pauses(faultAt, Date.now())].map(([operation, { ms, isStuck }]) => {
-      if (isSamsa && ms > row.limitMs) process.exitCode = 1
-      return `${operation} ${ms} ms${ms <= row.limitMs ? '' : isStuck ? ' (STUCK)' : ' (MISSED)'}`
+      if (isSamsa && ms > limitMs) process.exitCode = 1
+      return `${operation} ${ms} ms${ms <= limitMs ? '' : isStuck ? ' (STUCK)' : ' (MISSED)'}`
     })
     stop()
     return `\n  ${name}: ${cells.join(', ')}; at most ${beforeMs} ms before the fault`
@@ -230,7 +233,7 @@ if (options.namespaces === undefined) {
   hosts.remove()
 } else {
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1))
-  await runSuite(undefined)
+  if (options.program !== 'none') await runSuite(undefined)
   if (options['kafka-libs'] !== undefined) await runSuite(options['kafka-libs'])
   process.exit()
 }

@@ -103,7 +103,7 @@ t.test('a broker is cut off only in the view of a well-connected majority', asyn
     ['the broker is silent', { slow: { 2: [1], 3: [1] }, silent: [1] }, true],
     ['one bad link', { slow: { 1: [2], 2: [1] } }, false],
     ['all links are slow', { slow: { 2: [1, 3], 3: [1, 2] } }, false],
-    ['the broker is overloaded', { slow: { 2: [1], 3: [1] }, own: { 1: 'slow' } }, false],
+    ['only the broker complains', { own: { 1: 'slow' } }, false],
     ['a probation', { slow: { 2: [1], 3: [1] }, recovered: { 3: [1] } }, false],
   ] as const
   for (const [name, given, expected] of cases) {
