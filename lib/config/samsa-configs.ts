@@ -106,7 +106,7 @@ export const samsaConfigs = {
   ),
   'samsa.blocking.writes.enable': define(
     'boolean',
-    'false',
+    'true',
     'Whether small writes to the disk run on the event loop instead of the thread pool. That takes less CPU time, but a node whose disk stalls then stops responding, and its clients wait for their own timeouts.',
   ),
   'samsa.http.listener': define(

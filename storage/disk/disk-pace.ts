@@ -1,5 +1,5 @@
 /**
- * Decides which writes may block the event loop if `samsa.blocking.writes.enable` is set.
+ * Decides which writes may block the event loop, unless `samsa.blocking.writes.enable` is false.
  *
  * A small write to the page cache is faster than a handoff to the thread pool. However, when the disk stalls, as cloud
  * volumes do for seconds, the kernel blocks writers. The event loop should keep running then, because heartbeats,

@@ -3,6 +3,9 @@ import type { Clock } from '../../lib/common/deps.ts'
 import { type DiskFaults, StorageError } from '../types.ts'
 import { changedFile, type FileFolder, type GrowingFile, wrapFolder } from './folder.ts'
 
+/** A blocked node cannot receive the request that heals it, so the rest of a longer delay does not block. */
+const maxBlockMs = 5000
+
 /** Wraps a folder so that writes to its files are subject to `faults`. */
 export function faultyFolder(folder: FileFolder, faults: DiskFaults, clock: Clock): FileFolder {
   const delay = (delayMs: number): Promise<void> => new Promise((resolve) => void clock.after(delayMs, resolve))
@@ -12,11 +15,10 @@ export function faultyFolder(folder: FileFolder, faults: DiskFaults, clock: Cloc
         const fault = faults.write()
         if (fault === 'full') throw new StorageError('full', 'no space left on the device (injected fault)')
         if (fault === 'pass') return file.write(parts, offset, now)
-        if (now && faults.block !== undefined) {
-          faults.block(fault.delayMs)
-          return file.write(parts, offset, now)
-        }
-        return delay(fault.delayMs).then(() => file.write(parts, offset, false))
+        const blockedMs = now && faults.block !== undefined ? Math.min(fault.delayMs, maxBlockMs) : 0
+        if (blockedMs > 0) faults.block?.(blockedMs)
+        if (blockedMs === fault.delayMs) return file.write(parts, offset, now)
+        return delay(fault.delayMs - blockedMs).then(() => file.write(parts, offset, false))
       },
       async sync() {
         const fault = faults.write()

@@ -227,7 +227,12 @@ function planOf(choice: Seeded, { wrongDisk, restores, partial }: SimulationOpti
   if (wrongDisk !== undefined) return { ...quietPlan(drawn, wrongDisk.flushes), mayFork: wrongDisk.disk === 'snapshot' }
   // An earlier release has no marks, and the probes cannot lose its messages.
   const plan = partial === undefined && earlier === undefined ? withRareHistories(drawn, choice.seed) : drawn
-  return plan.jobs.includes('permissions') ? { ...plan, configs: { ...plan.configs, ...securityConfigs } } : plan
+  const configs = {
+    ...plan.configs,
+    ...(plan.jobs.includes('permissions') && securityConfigs),
+    ...(earlier === undefined && choice.seed % 4 === 0 && { 'samsa.blocking.writes.enable': 'false' }),
+  }
+  return { ...plan, configs }
 }
 
 function play(

@@ -46,6 +46,7 @@ export class NodeFaults implements FaultControl, PeerFaults, DiskFaults {
   onClientFaults: ((faults: readonly ClientFault[]) => void) | undefined
   /** Called when faults are healed. */
   onHeal: (() => void) | undefined
+  block: DiskFaults['block']
   readonly #cpu: CpuFault
 
   constructor(random: Random, clock: Clock = systemClock) {
@@ -92,8 +93,9 @@ export class NodeFaults implements FaultControl, PeerFaults, DiskFaults {
     return this.#disk
   }
 
-  block(delayMs: number): void {
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, delayMs)
+  /** Makes a slow disk block the event loop, which a node that shares its process with a test must not do. */
+  allowBlocking(): void {
+    this.block = (delayMs) => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, delayMs)
   }
 
   #decide({ isCut, lostPerMillion, decision }: DirectionFaults): FaultDecision {

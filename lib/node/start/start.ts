@@ -115,6 +115,7 @@ async function bindPorts(options: NodeOptions, shutdown: ShutdownStack, ports: S
   const settings = quorumSettings(config)
   const { clock: ownClock = systemClock } = options
   const faults = config['chaos.enabled'] ? new NodeFaults(random, ownClock) : undefined
+  if (options.ownsProcess === true) faults?.allowBlocking()
   ports.push(() => faults?.heal('all'))
   const clock = faults === undefined ? ownClock : skewedClock(ownClock, faults)
   const { runningClock, turns } = watchEventLoop(options, clock, ports)

@@ -41,7 +41,7 @@ export async function startNodes(hosts: Hosts, { program, kafkaLibs }: { program
       `controller.quorum.voters=${ids.map((voter) => `${voter}@${hostOf(voter)}:9093`).join(',')}`,
       `log.dirs=${join(folder, `volume-${id}`, 'data')}`,
       'min.insync.replicas=2',
-      ...(kafkaLibs === undefined ? ['chaos.enabled=true'] : []),
+      ...(kafkaLibs === undefined ? ['chaos.enabled=true', 'samsa.blocking.writes.enable=false'] : []),
     ]
     await writeFile(fileOf(id), lines.join('\n'))
     const format = [

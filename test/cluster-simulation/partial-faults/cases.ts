@@ -70,12 +70,13 @@ export function replicasOf(leader: NodeId, { nodes, replicas }: PartialCase): re
 }
 
 /** Returns a plan with the default timeouts and limits. */
-export function partialPlan(plan: Plan, { nodes, minIsr }: PartialCase): Plan {
+export function partialPlan(plan: Plan, { nodes, minIsr, kind, second }: PartialCase): Plan {
   return {
     ...plan,
     shape: nodes === 3 ? 'three nodes' : nodes === 4 ? 'four nodes' : 'five nodes',
     configs: {
       'chaos.enabled': 'true',
+      'samsa.blocking.writes.enable': String(!kind.delaysWrites && !second?.kind.delaysWrites),
       'group.initial.rebalance.delay.ms': '0',
       'min.insync.replicas': String(minIsr),
       'log.flush.before.ack': String(plan.flushes),

@@ -30,6 +30,8 @@ export interface FaultKind {
   readonly isSilent?: true
   /** Whether the node may lose all its connections to other nodes, as the last survivor of a cluster does. */
   readonly isolates?: true
+  /** Whether the limits hold only without blocking writes. */
+  readonly delaysWrites?: true
   /** Returns a function that ends the fault. */
   readonly begin: (site: Site) => () => void
 }
@@ -55,12 +57,12 @@ export const faultKinds: readonly FaultKind[] = [
   { name: 'isolation', isolates: true, begin: cutBoth },
   { name: 'only sends', isolates: true, begin: (site) => cut(site, site.incoming) },
   { name: 'only receives', isolates: true, begin: (site) => cut(site, site.outgoing) },
-  { name: 'stalled disk', begin: freezeDisk },
+  { name: 'stalled disk', delaysWrites: true, begin: freezeDisk },
   {
     name: 'full disk',
     begin: ({ node: { machine } }) => ((machine.disk.isFull = true), () => void (machine.disk.isFull = false)),
   },
-  { name: 'slow disk', begin: ({ node, delayMs }) => slowWrites(node, delayMs) },
+  { name: 'slow disk', delaysWrites: true, begin: ({ node, delayMs }) => slowWrites(node, delayMs) },
   { name: 'slow CPU', isSlowPath: 'on the controller', begin: (site) => starve(site.node, site) },
   { name: 'slow links', isSlowPath: 'always', isolates: true, begin: slowDown },
   {

@@ -44,9 +44,7 @@ class Disk {
     return { ...folder, create: (name) => (this.blockingCreations++, folder.create(name)) }
   }
 
-  async open(
-    options: object = { allowsBlocking: true },
-  ): Promise<{ readonly store: Store; readonly log: PartitionLog }> {
+  async open(options: object = {}): Promise<{ readonly store: Store; readonly log: PartitionLog }> {
     const store = await openTestStore(undefined, { ...options, clock: this.clock, openJournal: () => this.folder() })
     return { store, log: await store.logs.open(partition(1)) }
   }
@@ -77,9 +75,9 @@ t.test('each write is synced within a second, before the file system commits its
   await store.close()
 })
 
-t.test('by default, neither a write nor a new journal file blocks the event loop', async (t) => {
+t.test('without blocking writes, neither a write nor a new journal file blocks the event loop', async (t) => {
   const disk = new Disk()
-  const { store, log } = await disk.open({ journalFileBytes: 1 })
+  const { store, log } = await disk.open({ journalFileBytes: 1, allowsBlocking: false })
   disk.blockingCreations = 0
   const blocked = [await disk.blocks(log), await disk.blocks(log), await disk.blocks(log)]
   t.strictSame({ blocked, creations: disk.blockingCreations }, { blocked: [false, false, false], creations: 0 })

@@ -41,7 +41,6 @@ export class Machine {
       direct: this.direct as unknown as DirectFiles,
       clock: { monotonic: () => this.nowMs } as Clock,
       fileBytes: 200,
-      allowsBlocking: true,
       bootId: 'boot',
       ...options,
     })

@@ -16,6 +16,11 @@ const { systemClock } = await import('../../../../lib/common/system-deps.ts')
 const { configOf } = await import('../../../../lib/config/resolve.ts')
 const { silentLogger } = await import('../../../../lib/node/start/process/logger.ts')
 const { startNode } = await import('../../../../lib/node/start/start.ts')
+const { DiskPace } = await import('../../../../storage/disk/disk-pace.ts')
+
+// A slow write during the startup would move all writes to the thread pool, because the paused clock never ends that.
+const diskTimings = Object.getOwnPropertyDescriptors(DiskPace.prototype)
+Object.assign(DiskPace.prototype, { wrote() {}, synced() {} })
 
 const times = { now: 0, monotonic: 0 }
 let isPaused = false
@@ -46,6 +51,7 @@ function takeCalls(): (readonly [string, number])[] {
 const commands: Record<string, () => unknown> = {
   pause() {
     Object.assign(times, { now: clock.now(), monotonic: clock.monotonic() })
+    if (isPaused) Object.defineProperties(DiskPace.prototype, diskTimings)
     isPaused = true
     hook.disable()
     takeCalls()

@@ -106,8 +106,7 @@ t.test('writing and reading batches of 128 KB run a limited amount of code', asy
   const start = sequence + 50 * large.length
   const written = await countCalls(500, (count) => write(count, large))
   // A request takes seven socket reads. The kernel may split its frames into more, each of which adds up to ten calls.
-  // Each node also hands two writes to the thread pool, of about 20 calls each: the batch and its reference.
-  const limit = 1400 + 3 * 2 * 20 + Math.ceil(10 * Math.max(0, written.reads - 7))
+  const limit = 1400 + Math.ceil(10 * Math.max(0, written.reads - 7))
   t.ok(written.total <= limit, `${written.total} calls for a Produce; the limit is ${limit}`, written)
 
   const read = await countCalls(100, async (count) => {

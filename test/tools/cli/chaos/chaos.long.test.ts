@@ -184,7 +184,10 @@ t.test('leadership fails over during network faults, and "chaos heal" removes al
 t.test(
   'injects disk and clock faults; a leader with a full disk gives up leadership and recovers without a restart',
   async (t) => {
-    const { folder, nodes, must, outcomes, run, status, partition, inSync, refused } = await clusterOf(t, '')
+    const { folder, nodes, must, outcomes, run, status, partition, inSync, refused } = await clusterOf(
+      t,
+      '--set samsa.blocking.writes.enable=false',
+    )
     await must('topic create t --partitions 1 --replication-factor 3')
     const file = join(folder, 'lines')
     await writeFile(file, 'a\nb\nc\n')
