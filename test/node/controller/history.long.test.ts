@@ -48,6 +48,7 @@ function isIdempotent(request: DecidedRequest): boolean {
     case 'raiseReplicas':
     case 'reportLogs':
     case 'compareLogs':
+    case 'listFaults':
     case 'replaceSlowLeader':
     case 'challengeLeader':
     case 'resignReplicas':
