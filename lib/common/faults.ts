@@ -37,6 +37,9 @@ export type LinkFault =
   | { readonly kind: 'cut' }
   | { readonly kind: 'slow'; readonly delayMs: Millis; readonly lossRate: number }
 
+/** A node-local fault. */
+export type OwnFault = Exclude<Fault, { readonly peers: unknown }>
+
 /** The time for which a node with a slow CPU runs between two pauses. */
 export const cpuSliceMs: Millis = 100
 /** Maximum delay of a frame or a write. */

@@ -1,20 +1,10 @@
 /** Dependencies of a chaos run: control over nodes, client connections, and a file for the history. */
-import type { LinkFault } from '../../common/faults.ts'
-import type { Millis, NodeId } from '../../common/ids.ts'
+import type { NodeId } from '../../common/ids.ts'
 import type { ClientDeps } from '../../client/deps.ts'
 import type { Phase } from '../../common/request-steps.ts'
 import type { NodeUsage } from './core/mixed/statistics.ts'
 import type { RunPace } from './pace.ts'
-
-/** Direction in which frames between a node and its peers are lost. */
-export type CutDirection = 'both' | 'in' | 'out'
-
-/** Delay and loss on a node's peer connections. */
-export interface Slowness {
-  readonly delayMs: Millis
-  /** Fraction of frames, 0 to 1. */
-  readonly loss: number
-}
+import type { Injection } from '../../common/fault-table.ts'
 
 /**
  * Actions on nodes. Each action resolves once it has taken effect or turns out to be unnecessary, and rejects if it
@@ -31,19 +21,7 @@ export interface ChaosActions {
   start(node: NodeId): Promise<void>
   /** SIGTERM; resolves once the process has exited. */
   stop(node: NodeId): Promise<void>
-  isolate(node: NodeId, direction: CutDirection): Promise<void>
-  /** Cuts all links between nodes of different groups. */
-  split(groups: readonly (readonly NodeId[])[]): Promise<void>
-  slow(node: NodeId, slowness: Slowness): Promise<void>
-  /** Injects a fault into one link. `direction` is relative to `node`. */
-  link?(node: NodeId, peer: NodeId, fault: LinkFault, direction: CutDirection): Promise<void>
-  /** Makes the node pause for `pauseMs` again and again. */
-  cpuSlow?(node: NodeId, pauseMs: Millis): Promise<void>
-  diskFull(node: NodeId): Promise<void>
-  /** Delays each disk write of the node. */
-  diskSlow(node: NodeId, delayMs: Millis): Promise<void>
-  /** Shifts the node's wall clock, but not the monotonic one. */
-  skew(node: NodeId, byMs: Millis): Promise<void>
+  inject(injection: Injection): Promise<void>
   /** Heals all injected faults of running nodes. Does not resume or start nodes. */
   heal(): Promise<void>
 }

@@ -5,20 +5,11 @@
 import type { Millis, NodeId } from '../../common/ids.ts'
 import type { Clock } from '../../common/deps.ts'
 import type { FaultEvent, HealedEvent } from './core/events.ts'
-import {
-  type ApplicationFaultKind,
-  describeNumbers,
-  type DiskLossKind,
-  type FaultShape,
-  type FaultTarget,
-  isDiskLoss,
-  isOfApplication,
-  type NodeFaultKind,
-  type PlannedFault,
-} from './core/schedule.ts'
+import { describeNumbers, type FaultShape, type FaultTarget, isOfApplication, type PlannedFault } from './core/schedule.ts'
 import { delay } from '../../io/delay.ts'
 import type { ChaosDeps } from './deps.ts'
 import { defaultPace } from './pace.ts'
+import { type FaultKind, faultTable, injectionOf } from '../../common/fault-table.ts'
 
 /** The part of a run's history that the fault injector writes to. */
 export interface FaultLog {
@@ -132,7 +123,8 @@ export class FaultInjector {
         await this.#until(() => this.#cluster.isHealthy(healedAt) || this.#recorder.now() >= waitUntilMs)
       }
       await this.#until(() => this.#recorder.now() >= Math.min(dueAt, untilMs))
-      if (this.#signal.aborted || this.#recorder.now() >= untilMs) break
+      // A run without any fault would pass without having tested anything, so the first fault is never too late.
+      if (this.#signal.aborted || (this.#recorder.now() >= untilMs && this.begun > 0)) break
       await this.inject(fault)
       healedAt = this.#recorder.now()
       // A late fault delays the following faults, so that the intervals between them are preserved.
@@ -233,60 +225,27 @@ export class FaultInjector {
   async #make(shape: FaultShape): Promise<InjectedFault> {
     const { actions } = this.#deps
     const all = this.#cluster.nodes
-    const { kind } = shape
-    if (isOfApplication(kind)) return this.#hitApplication(kind, shape.target)
-    if (kind === 'kill-all') return this.#takeDown(all, (node) => actions.kill(node), 'gone')
-    if (isDiskLoss(kind)) return this.#loseDisk(kind, shape)
-    const isOfProcess = kind === 'kill' || kind === 'stop' || kind === 'pause'
+    const { kind, target, peerPlace = 0 } = shape
+    const row = faultTable[kind]
+    if (row.scope === 'application') return this.#hitApplication(kind, target)
+    if (row.scope === 'allProcesses') return this.#takeDown(all, (node) => actions.kill(node), 'gone')
+    if (row.scope === 'directory') return this.#loseDisk(kind, shape)
     // A node that is down cannot receive a request.
-    const { node, as } = await this.#find(
-      shape.target,
-      isOfProcess ? all : this.#cluster.brokers.filter((each) => !this.#down.has(each)),
-    )
-    return { ...(await this.#hit(node, { ...shape, kind })), as: kind === 'link' ? '' : as }
-  }
-
-  async #hit(
-    node: NodeId,
-    shape: FaultShape & { readonly kind: Exclude<NodeFaultKind, 'kill-all'> },
-  ): Promise<InjectedFault> {
-    const { actions } = this.#deps
-    const all = this.#cluster.nodes
-    const heal = { nodes: [node], heal: () => actions.heal() }
-    switch (shape.kind) {
-      case 'kill':
-        return this.#takeDown([node], () => actions.kill(node), 'gone')
-      case 'stop':
-        return this.#takeDown([node], () => actions.stop(node), 'gone')
-      case 'pause':
-        return this.#takeDown([node], () => actions.pause(node), 'paused')
-      case 'isolate':
-        return actions.isolate(node, 'both').then(() => heal)
-      case 'one-way':
-        return actions.isolate(node, shape.direction ?? 'in').then(() => heal)
-      case 'split':
-        return actions.split([[node], all.filter((each) => each !== node)]).then(() => heal)
-      case 'slow':
-        return actions.slow(node, { delayMs: shape.delayMs ?? 0, loss: shape.loss ?? 0 }).then(() => heal)
-      case 'link': {
-        const peer = all.filter((each) => each !== node)[shape.peerPlace ?? 0] ?? node
-        const { delayMs = 0, loss: lossRate = 0, direction = 'both' } = shape
-        const fault = delayMs + lossRate === 0 ? { kind: 'cut' as const } : { kind: 'slow' as const, delayMs, lossRate }
-        return supported(actions.link?.(node, peer, fault, direction)).then(() => ({ ...heal, nodes: [node, peer] }))
-      }
-      case 'cpu-slow':
-        return supported(actions.cpuSlow?.(node, shape.delayMs ?? 0)).then(() => heal)
-      case 'disk-full':
-        return actions.diskFull(node).then(() => heal)
-      case 'disk-slow':
-        return actions.diskSlow(node, shape.delayMs ?? 0).then(() => heal)
-      case 'skew':
-        return actions.skew(node, shape.skewMs ?? 0).then(() => heal)
+    const candidates = row.scope === 'process' ? all : this.#cluster.brokers.filter((id) => !this.#down.has(id))
+    const { node, as } = await this.#find(target, candidates)
+    if (row.scope === 'process') {
+      const how = row.repair === 'resume' ? 'paused' : 'gone'
+      return { ...(await this.#takeDown([node], () => actions[row.action](node), how)), as }
     }
+    const others = all.filter((id) => id !== node)
+    const peer = row.scope === 'link' ? others[peerPlace] : undefined
+    await actions.inject(row.scope === 'sides' ? { scope: 'sides', groups: [[node], others] } : injectionOf(kind, shape, node, peer))
+    const heal = (): Promise<void> => actions.heal()
+    return peer === undefined ? { nodes: [node], as, heal } : { nodes: [node, peer], heal }
   }
 
   /** Waits until other nodes have all of the node's data, so that the last complete replica is never destroyed. */
-  async #loseDisk(kind: DiskLossKind, { target, isDuringOutage }: FaultShape): Promise<InjectedFault> {
+  async #loseDisk(kind: FaultKind, { target, isDuringOutage }: FaultShape): Promise<InjectedFault> {
     const { actions, disks } = this.#deps
     if (disks === undefined) throw new Error('the nodes have no directories')
     const all = this.#cluster.nodes
@@ -311,7 +270,7 @@ export class FaultInjector {
   }
 
   /** Injects a fault into an application process. No node is affected. */
-  async #hitApplication(kind: ApplicationFaultKind, target: FaultTarget): Promise<InjectedFault> {
+  async #hitApplication(kind: FaultKind, target: FaultTarget): Promise<InjectedFault> {
     const { application } = this.#deps
     if (application === undefined) throw new Error('this run has no application to inject the fault into')
     const instance = 1 + (target.who === 'process' ? target.place % application.count : 0)
@@ -408,8 +367,4 @@ export class FaultInjector {
     const { injectorPollMs } = this.#deps.pace ?? defaultPace
     while (!this.#signal.aborted && !condition()) await delay(this.#clock, injectorPollMs)
   }
-}
-
-function supported(action: Promise<void> | undefined): Promise<void> {
-  return action ?? Promise.reject(new Error('this cluster does not support the fault'))
 }

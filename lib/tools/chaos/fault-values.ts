@@ -3,9 +3,38 @@ import { type ErrorName, errorTable } from '../../common/errors.ts'
 import { cpuSliceMs, maxFaultDelayMs, maxSkewMs } from '../../common/faults.ts'
 import { shortDurationMs } from '../../common/time-text.ts'
 import { usageFailure } from '../common/failure.ts'
+import { type FaultKind, type FaultOption, type FaultParameters, faultTable, optionsOfFault } from '../../common/fault-table.ts'
 
-/** The delay that `disk-slow` adds to each write if `--delay` is not given. */
-export const defaultDiskDelayMs = 50
+/** The options of a fault, as flags or as the options of a test cluster. */
+export type FaultOptions = Readonly<Partial<Record<FaultOption, string | boolean | undefined>>>
+
+/** Parses the options that a fault has. `style` selects how an error names them. Throws Failure. */
+export function parseFaultOptions(kind: FaultKind, given: FaultOptions, style: 'flags' | 'object'): FaultParameters {
+  const { defaults, needs = {} } = faultTable[kind]
+  const own = Object.fromEntries(optionsOfFault(kind).map((name) => [name, given[name] ?? defaults?.[name]]))
+  const needed = Object.entries(needs)
+  if (needed.length > 0 && needed.every(([name]) => own[name] === undefined)) {
+    const names = needed.map(([name]) => (style === 'flags' ? `--${name}` : `"${name}"`))
+    const examples = needed.map(([name, value]) => (style === 'flags' ? `--${name} ${value}` : `{ ${name}: '${value}' }`))
+    throw usageFailure(`${names.join(' or ')} is required.`, `For example: ${examples.join(' or ')}.`)
+  }
+  const { delay, loss, share, by, in: isIn = false, out: isOut = false, oneWay } = own
+  return {
+    ...(delay !== undefined && { delayMs: parseDelay(String(delay)) }),
+    ...(share !== undefined && { delayMs: parseCpuShare(String(share)) }),
+    ...(loss !== undefined && { loss: parseLoss(String(loss)) }),
+    ...(by !== undefined && { skewMs: parseSkew(String(by)) }),
+    ...((isIn !== isOut || oneWay === true) && { direction: isIn === true ? 'in' : 'out' }),
+  }
+}
+
+/** Returns the ends of a link from the nodes that its words select. Throws Failure. */
+export function linkEnds(words: readonly string[], ids: readonly number[]): readonly [number, number] {
+  const [first, second] = ids
+  if (first !== undefined && second !== undefined && ids.length === 2 && first !== second) return [first, second]
+  const subject = `${words.map((word) => `"${word}"`).join(' and ')} ${words.length === 1 ? 'selects' : 'select'}`
+  throw usageFailure(`a link has two different nodes, but ${subject} ${ids.join(', ')}.`)
+}
 
 /** Parses `200ms`, `1.5s`, or plain milliseconds. Throws Failure. */
 export function parseDelay(text: string): number {
@@ -25,7 +54,7 @@ export function parseLoss(text: string): number {
 }
 
 /** Parses the share of the time in which a node runs, and returns the length of its pauses. Throws Failure. */
-export function parseCpuShare(text: string): number {
+function parseCpuShare(text: string): number {
   const share = parseShare(text)
   if (share >= 0.01 && share < 1) return Math.round(cpuSliceMs / share - cpuSliceMs)
   throw usageFailure(`"${text}" is not a valid share of the time.`, 'Use a percentage from 1% to 99%.')

@@ -14,7 +14,7 @@ import { chaosClient } from './clients.ts'
 import { FaultInjector, type FaultLog } from './fault-injector.ts'
 import { finalReader, type ReadRun, type WorkloadKind } from './core/events.ts'
 import { HistoryChecker, type RecordCounts, type Verdict } from './core/history-checker.ts'
-import { drawSchedule, type FaultKind, type PlannedFault, runDefaults } from './core/schedule.ts'
+import { drawSchedule, type PlannedFault, runDefaults } from './core/schedule.ts'
 import { SeededRandom } from './core/seeded-random.ts'
 import { delay } from '../../io/delay.ts'
 import type { ChaosDeps } from './deps.ts'
@@ -26,6 +26,7 @@ import { defaultObservationRates, mixedObservationRates, type ObservationRates }
 import { type PartitionView, type WatchedBroker, Watcher } from './watcher.ts'
 import { Workload } from './workload.ts'
 import { defaultPace, type RunPace } from './pace.ts'
+import type { FaultKind } from '../../common/fault-table.ts'
 
 /** Workload, faults and cluster of a run. */
 export interface RunOptions {

@@ -4,9 +4,6 @@
  */
 import { injectFaults, type FaultCommand } from '../../client/admin/faults.ts'
 import { ResponseError } from '../../client/errors.ts'
-import { unreachable } from '../../common/assert.ts'
-import { describeClientFault } from '../../common/client-faults.ts'
-import { cpuSliceMs, type Fault, type FaultDirection, type LinkFault } from '../../common/faults.ts'
 import { exit, Failure, protocolError } from '../common/failure.ts'
 import { dirFlag } from '../local-cluster/cluster-files.ts'
 import { type ClusterState, type NodeState, requireNode, requireState } from '../local-cluster/cluster-state.ts'
@@ -14,7 +11,6 @@ import { findProcess } from '../local-cluster/processes.ts'
 import { runningBrokers } from '../local-cluster/node-targets.ts'
 import { queryNodes } from '../local-cluster/node-client.ts'
 import { nodeNames } from '../../common/enumeration.ts'
-import { duration } from '../../common/quantities.ts'
 import {
   actOnNodes,
   changed,
@@ -24,6 +20,9 @@ import {
   type ProcessAction,
   unchanged,
 } from './node-actions.ts'
+import { describeFault, linkOutcome, ownOutcome } from '../../common/fault-text.ts'
+import type { Injection } from '../../common/fault-table.ts'
+import type { Fault, FaultDirection, LinkFault, OwnFault } from '../../common/faults.ts'
 
 /** The outcome for one node, with its faults. */
 export interface FaultOutcome extends NodeOutcome {
@@ -33,14 +32,21 @@ export interface FaultOutcome extends NodeOutcome {
 
 const opposites = { both: 'both', in: 'out', out: 'in' } as const
 
-/** A node-local fault. */
-export type OwnFault = Exclude<Fault, { readonly peers: unknown }>
+/** Injects a fault into running nodes. Throws Failure. */
+export async function inject(state: ClusterState, injection: Injection, timeoutMs: number): Promise<readonly FaultOutcome[]> {
+  if (injection.scope === 'sides') return splitNodes(state, injection.groups, timeoutMs)
+  const node = requireNode(state, injection.node)
+  if (injection.scope === 'node') return [await faultNode(state, node, injection.fault, timeoutMs)]
+  const { peer, fault, direction } = injection
+  if (peer === 'all') return [await faultLinks(state, node, fault, direction, timeoutMs)]
+  return [await faultLink(state, [node, requireNode(state, peer)], fault, direction, timeoutMs)]
+}
 
 /**
  * Injects a fault into all links of a node. A dedicated controller has no client listener, so the fault is injected at
  * the other ends of its links. Throws Failure.
  */
-export async function faultLinks(
+async function faultLinks(
   state: ClusterState,
   node: NodeState,
   fault: LinkFault,
@@ -72,7 +78,7 @@ export async function faultLinks(
 }
 
 /** Injects a fault into the link between two nodes. `direction` is relative to the first node. Throws Failure. */
-export async function faultLink(
+async function faultLink(
   state: ClusterState,
   [node, peer]: readonly [NodeState, NodeState],
   fault: LinkFault,
@@ -92,7 +98,7 @@ export async function faultLink(
 }
 
 /** Injects a node-local fault. Throws Failure. */
-export async function faultNode(
+async function faultNode(
   state: ClusterState,
   node: NodeState,
   fault: OwnFault,
@@ -112,7 +118,7 @@ export async function faultNode(
  * Cuts the links between the groups. The fault is injected at both ends of each link, so that it survives a restart of
  * either node. If one end is unreachable, the other end is sufficient. Throws Failure.
  */
-export async function splitNodes(
+async function splitNodes(
   state: ClusterState,
   groups: readonly (readonly number[])[],
   timeoutMs: number,
@@ -220,81 +226,6 @@ export function upToDateFirst<T extends { readonly id: number }>(
   return [...nodes.filter((node) => !isStale(node)), ...nodes.filter(isStale)]
 }
 
-/** Describes a fault in a few words. */
-export function describeFault(fault: Fault): string {
-  switch (fault.kind) {
-    case 'cut': {
-      const peers = fault.peers === 'all' ? 'all nodes' : nodeNames(fault.peers)
-      return {
-        both: `cut off from ${peers}`,
-        in: `receives nothing from ${peers}`,
-        out: `cannot send to ${peers}`,
-      }[fault.direction]
-    }
-    case 'slow': {
-      const links = { both: 'slow links', in: 'slow incoming links', out: 'slow outgoing links' }[fault.direction]
-      return `${links}${fault.peers === 'all' ? '' : ` with ${nodeNames(fault.peers)}`} (${slowness(fault)})`
-    }
-    case 'client':
-      return describeClientFault(fault)
-    case 'diskFull':
-      return 'disk full'
-    case 'diskSlow':
-      return `disk slow by ${duration(fault.delayMs)} per write`
-    case 'cpuSlow':
-      return cpuText(fault.delayMs)
-    case 'skew':
-      return `clock ${skewText(fault.skewMs)}`
-    default:
-      return unreachable(fault)
-  }
-}
-
-function linkOutcome(fault: LinkFault, direction: FaultDirection): string {
-  if (fault.kind === 'cut')
-    return {
-      both: 'is isolated',
-      in: 'receives nothing from other nodes',
-      out: 'cannot send to other nodes',
-    }[direction]
-  const links = { both: 'slow links', in: 'slow incoming links', out: 'slow outgoing links' }[direction]
-  return `has ${links} (${slowness(fault)})`
-}
-
-function ownOutcome(fault: OwnFault): string {
-  switch (fault.kind) {
-    case 'client':
-      return `has a client fault: ${describeClientFault(fault)}`
-    case 'diskFull':
-      return 'has a full disk'
-    case 'diskSlow':
-      return `has a slow disk (+${duration(fault.delayMs)} per write)`
-    case 'cpuSlow':
-      return cpuText(fault.delayMs)
-    case 'skew':
-      return fault.skewMs === 0 ? 'has the correct time again' : `has a clock that is ${skewText(fault.skewMs)}`
-    default:
-      return unreachable(fault)
-  }
-}
-
-function slowness({ delayMs, lossRate }: { readonly delayMs: number; readonly lossRate: number }): string {
-  return (
-    [
-      ...(delayMs > 0 ? [`+${duration(delayMs)}`] : []),
-      ...(lossRate > 0 ? [`${Number((lossRate * 100).toPrecision(3))}% lost`] : []),
-    ].join(', ') || 'no delay'
-  )
-}
-
-function cpuText(pauseMs: number): string {
-  return `runs for only ${duration(cpuSliceMs)} of every ${duration(cpuSliceMs + pauseMs)}`
-}
-
-function skewText(skewMs: number): string {
-  return `${duration(Math.abs(skewMs))} ${skewMs < 0 ? 'behind' : 'ahead'}`
-}
-
 /** Sends a command to a node, and returns its active faults. Throws Failure. */
 async function request(
   state: ClusterState,
@@ -343,22 +274,7 @@ export function chaosActions(dir: string, timeoutMs: number, warn: (message: str
     resume: processAction('resume'),
     start: processAction('start'),
     stop: processAction('stop'),
-    isolate: (id: number, direction: FaultDirection): Promise<void> =>
-      on(id, (state, node) => faultLinks(state, node, { kind: 'cut' }, direction, timeoutMs)),
-    split: async (groups: readonly (readonly number[])[]): Promise<void> =>
-      void (await splitNodes(await requireState(dir), groups, timeoutMs)),
-    slow: (id: number, { delayMs, loss }: { readonly delayMs: number; readonly loss: number }): Promise<void> =>
-      on(id, (state, node) => faultLinks(state, node, { kind: 'slow', delayMs, lossRate: loss }, 'both', timeoutMs)),
-    link: (id: number, peer: number, fault: LinkFault, direction: FaultDirection): Promise<void> =>
-      on(id, (state, node) => faultLink(state, [node, requireNode(state, peer)], fault, direction, timeoutMs)),
-    cpuSlow: (id: number, delayMs: number): Promise<void> =>
-      on(id, (state, node) => faultNode(state, node, { kind: 'cpuSlow', delayMs }, timeoutMs)),
-    diskFull: (id: number): Promise<void> =>
-      on(id, (state, node) => faultNode(state, node, { kind: 'diskFull' }, timeoutMs)),
-    diskSlow: (id: number, delayMs: number): Promise<void> =>
-      on(id, (state, node) => faultNode(state, node, { kind: 'diskSlow', delayMs }, timeoutMs)),
-    skew: (id: number, skewMs: number): Promise<void> =>
-      on(id, (state, node) => faultNode(state, node, { kind: 'skew', skewMs }, timeoutMs)),
+    inject: async (injection: Injection): Promise<void> => void (await inject(await requireState(dir), injection, timeoutMs)),
     async heal(): Promise<void> {
       const state = await requireState(dir)
       await healNodes(state, state.nodes, timeoutMs)

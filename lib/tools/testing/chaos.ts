@@ -1,6 +1,5 @@
 /** Implements `chaos()` of a test cluster: the faults of `samsa chaos` that work on in-process nodes. */
 import { type ClientFaultOptions, parseClientFault } from '../chaos/client-fault-options.ts'
-import { defaultDiskDelayMs, parseDelay, parseLoss, parseSides, parseSkew } from '../chaos/fault-values.ts'
 import { usageFailure } from '../common/failure.ts'
 import { enumeration } from '../../common/enumeration.ts'
 import type { Fault } from '../../common/faults.ts'
@@ -8,44 +7,63 @@ import type { NodeId } from '../../common/ids.ts'
 import { nearest } from '../../common/nearest.ts'
 import { systemRandom } from '../../common/system-deps.ts'
 import type { TestNodes } from './nodes.ts'
+import { type FaultKind, faultsIn, faultTable, type Injection, injectionOf, isFaultKind, repairs } from '../../common/fault-table.ts'
+import { parseSides, type FaultOptions, linkEnds, parseFaultOptions } from '../chaos/fault-values.ts'
 
-interface FaultOptions {
-  readonly delay?: string
-  readonly loss?: string
-  readonly by?: string
-}
-
-const actions = 'kill pause resume stop start isolate split slow disk-full disk-slow skew heal'.split(' ')
+const faults = faultsIn('command', 'testCluster')
 
 /** Injects a fault into the target nodes, or undoes one. Throws Failure if an argument is invalid. */
 export async function act(nodes: TestNodes, action: string, target: string, options: FaultOptions): Promise<void> {
-  if (!actions.includes(action)) {
-    const near = nearest(action, actions)
-    throw usageFailure(
-      near === undefined
-        ? `"${action}" is not a chaos action. The actions are ${enumeration(actions)}.`
-        : `"${action}" is not a chaos action: did you mean "${near}"?`,
-    )
+  const repair = repairs.find((name) => name === action)
+  if (repair !== undefined) return nodes[repair](targetIds(nodes, target, repair === 'start'))
+  const kind = kindOf(action)
+  const row = faultTable[kind]
+  const idsOf = (word: string | number): readonly NodeId[] => targetIds(nodes, String(word).trim(), false)
+  if (row.scope === 'process') return nodes[row.action](idsOf(target))
+  if (row.scope === 'sides')
+    return inject(nodes, { scope: 'sides', groups: parseSides(target).map((side) => side.flatMap(idsOf)) })
+  const parameters = parseFaultOptions(kind, options, 'object')
+  if (row.scope === 'link') {
+    const words = target.split(',')
+    return inject(nodes, injectionOf(kind, parameters, ...linkEnds(words, words.flatMap(idsOf))))
   }
-  if (action === 'split') return split(nodes, target)
-  const ids = targetIds(nodes, target, action === 'start')
-  switch (action) {
-    case 'pause':
-      return nodes.pause(ids)
-    case 'resume':
-      return nodes.resume(ids)
-    case 'kill':
-      return nodes.kill(ids)
-    case 'stop':
-      return nodes.stop(ids)
-    case 'start':
-      return nodes.start(ids)
-    case 'heal':
-      return nodes.heal(ids)
-    default: {
-      const fault = faultOf(action, options)
-      for (const id of ids) nodes.running.get(id)?.faults?.inject([fault])
-    }
+  for (const id of idsOf(target)) inject(nodes, injectionOf(kind, parameters, id))
+}
+
+function kindOf(action: string): FaultKind {
+  const kind = faults.find((name) => name === action)
+  if (kind !== undefined) return kind
+  if (action === 'clients') throw usageFailure('client faults have their own method: use clientFault().')
+  rejectIfUnsupported(action)
+  const actions = [...faults, ...repairs]
+  const near = nearest(action, actions)
+  throw usageFailure(
+    near === undefined
+      ? `"${action}" is not a chaos action. The actions are ${enumeration(actions)}.`
+      : `"${action}" is not a chaos action: did you mean "${near}"?`,
+  )
+}
+
+/** Throws Failure for a fault that does not work on in-process nodes. */
+export function rejectIfUnsupported(word: string): void {
+  if (isFaultKind(word) && !faultsIn('testCluster').includes(word))
+    throw usageFailure(
+      `"${word}" needs nodes with their own processes and directories, but these nodes run inside the test.`,
+      `Run the tests with "samsa exec", and call "samsa chaos ${word}".`,
+    )
+}
+
+/** Injects a fault into those of its nodes that are running. */
+export function inject({ running }: TestNodes, injection: Injection): void {
+  const add = (id: NodeId, fault: Fault): void => running.get(id)?.faults?.inject([fault])
+  if (injection.scope === 'node') return add(injection.node, injection.fault)
+  if (injection.scope === 'links') {
+    const { node, peer, fault, direction } = injection
+    return add(node, { ...fault, peers: peer === 'all' ? peer : [peer], direction })
+  }
+  for (const group of injection.groups) {
+    const peers = injection.groups.filter((other) => other !== group).flat()
+    for (const id of group) add(id, { kind: 'cut', peers, direction: 'both' })
   }
 }
 
@@ -58,42 +76,6 @@ export function faultClients(nodes: TestNodes, effect: string, options: ClientFa
     throw usageFailure(`clientFault() has no option "${unknown}".`, `Its options are ${clientFaultOptions.join(', ')}.`)
   const fault = parseClientFault(effect, options)
   for (const id of targetIds(nodes, options.node ?? 'all', false)) nodes.running.get(id)?.faults?.inject([fault])
-}
-
-/** Cuts the links between groups of nodes, such as 1,2/3. */
-function split(nodes: TestNodes, sides: string): void {
-  const groups = parseSides(sides)
-  for (const id of groups.flat()) targetIds(nodes, String(id), false)
-  for (const group of groups) {
-    const peers = groups.filter((other) => other !== group).flat()
-    for (const id of group) nodes.running.get(id)?.faults?.inject([{ kind: 'cut', peers, direction: 'both' }])
-  }
-}
-
-function faultOf(action: string, { delay, loss, by }: FaultOptions): Fault {
-  const links = { peers: 'all', direction: 'both' } as const
-  switch (action) {
-    case 'isolate':
-      return { kind: 'cut', ...links }
-    case 'slow':
-      if (delay === undefined && loss === undefined)
-        throw usageFailure("slow needs a delay, a loss, or both, such as { delay: '200ms', loss: '5%' }.")
-      return {
-        kind: 'slow',
-        ...links,
-        delayMs: delay === undefined ? 0 : parseDelay(delay),
-        lossRate: loss === undefined ? 0 : parseLoss(loss),
-      }
-    case 'disk-full':
-      return { kind: 'diskFull' }
-    case 'disk-slow':
-      return { kind: 'diskSlow', delayMs: delay === undefined ? defaultDiskDelayMs : parseDelay(delay) }
-    case 'skew':
-      if (by === undefined) throw usageFailure("skew needs a clock offset, such as { by: '+30s' }.")
-      return { kind: 'skew', skewMs: parseSkew(by) }
-    default:
-      throw new Error(`${action} is not a fault`)
-  }
 }
 
 /**

@@ -50,13 +50,14 @@ export type Deed =
   | 'start'
   | 'isolate'
   | 'split'
+  | 'link'
   | 'slow'
   | 'disk-full'
   | 'disk-slow'
   | 'skew'
   | 'heal'
 
-/** Parameters of the `slow`, `disk-slow` and `skew` faults. */
+/** The parameters of a fault, which correspond to the flags of `samsa chaos`. */
 export interface DeedOptions {
   /** Delay of each message or write, such as `200ms`. */
   readonly delay?: string
@@ -64,6 +65,12 @@ export interface DeedOptions {
   readonly loss?: string
   /** The clock offset for `skew`, such as `+30s`. `0` restores the clock. */
   readonly by?: string
+  /** Limits `isolate` or `slow` to incoming messages. */
+  readonly in?: boolean
+  /** Limits `isolate` or `slow` to outgoing messages. */
+  readonly out?: boolean
+  /** Limits `link` to the messages from the first node to the second. */
+  readonly oneWay?: boolean
 }
 
 /** The parameters of a client fault, and the requests that it selects. By default, it selects all requests. */
@@ -216,6 +223,7 @@ export interface Cluster extends AsyncDisposable {
   /**
    * Injects a fault, like `samsa chaos`. `target` is a node id, `controller`, `leader:TOPIC/PARTITION`, `random`, or
    * `all` (the default). For `split`, it lists the sides of the network partition, such as `1,2/3`.
+   * For `link`, it names both ends, such as `1,2`.
    */
   chaos(action: Deed, target?: string, options?: DeedOptions): Promise<void>
   /** Injects a fault between the brokers and their clients, like `samsa chaos clients`. */

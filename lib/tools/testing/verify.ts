@@ -22,9 +22,10 @@ import { Failure, exit, usageFailure } from '../common/failure.ts'
 import { systemRandom } from '../../common/system-deps.ts'
 import { localClientDeps } from '../local-cluster/node-client.ts'
 import { canInject } from '../local-cluster/application-signals.ts'
-import { act } from './chaos.ts'
+import { act, inject, rejectIfUnsupported } from './chaos.ts'
 import type { TestNodes } from './nodes.ts'
 import { type StartWorker, Workers } from './workers.ts'
+import type { Injection } from '../../common/fault-table.ts'
 
 /** Duplicates the public type in index.ts, which must not export types from other files. */
 interface VerifyOptions {
@@ -88,6 +89,7 @@ function asOptions(text: string): string {
 function kindOf(word: string): TestedKind {
   const kind = testedKinds.find((candidate) => candidate === word)
   if (kind === undefined) throw usageFailure(`"${word}" is not a kind of fault.`, `Use ${testedKinds.join(', ')}.`)
+  rejectIfUnsupported(kind)
   return kind
 }
 
@@ -143,14 +145,7 @@ function runDeps(nodes: TestNodes) {
       resume: on('resume'),
       start: on('start'),
       stop: on('stop'),
-      isolate: on('isolate'),
-      split: (groups: readonly (readonly number[])[]) =>
-        act(nodes, 'split', groups.map((ids) => ids.join()).join('/'), {}),
-      slow: (node: number, { delayMs, loss }: { readonly delayMs: number; readonly loss: number }) =>
-        act(nodes, 'slow', String(node), { delay: `${delayMs}ms`, loss: `${Math.round(loss * 100)}%` }),
-      diskFull: on('disk-full'),
-      diskSlow: (node: number, delayMs: number) => act(nodes, 'disk-slow', String(node), { delay: `${delayMs}ms` }),
-      skew: (node: number, byMs: number) => act(nodes, 'skew', String(node), { by: `${byMs < 0 ? '' : '+'}${byMs}ms` }),
+      inject: async (injection: Injection) => inject(nodes, injection),
       heal: () => act(nodes, 'heal', 'all', {}),
     },
     controller: () => Promise.resolve(undefined),

@@ -83,6 +83,19 @@ export const faultKinds: readonly FaultKind[] = [
   },
 ]
 
+/** The rows above that simulate each fault of lib/common/fault-table.ts with the place `simulator`. */
+export const simulatedAs = {
+  kill: ['kill', 'power loss'],
+  pause: ['hang'],
+  isolate: ['isolation'],
+  'one-way': ['only sends', 'only receives'],
+  slow: ['slow links', 'lost large packets'],
+  'disk-full': ['full disk'],
+  'disk-slow': ['slow disk', 'stalled disk'],
+  link: ['cut link', 'one-way link', 'slow link', 'lossy link'],
+  'cpu-slow': ['slow CPU'],
+}
+
 /** Injects a fault into `node`, or into its link to `peer`. Returns a function that ends the fault. */
 export function inject(kind: FaultKind, delayMs: Millis, node: SimulatedNode, peer: SimulatedNode, scene: Scene) {
   const ends = (kind.isOfLink ? [peer] : othersOf(node, scene)).map((other) => other.machine)

@@ -15,7 +15,7 @@ import type { Address } from '../../../lib/common/address.ts'
 import { parseBootstrap } from '../../../lib/client/bootstrap.ts'
 import { Admin } from '../../../lib/client/index.ts'
 import { connectTcp } from '../../../lib/client/tcp.ts'
-import { faultKinds } from '../../../lib/tools/chaos/core/schedule.ts'
+import { defaultRunKinds } from '../../../lib/tools/chaos/core/schedule.ts'
 import type { ChaosActions, ProcessState } from '../../../lib/tools/chaos/deps.ts'
 import { ChaosRun } from '../../../lib/tools/chaos/run.ts'
 import { systemClock, systemRandom } from '../../../lib/common/system-deps.ts'
@@ -61,12 +61,7 @@ const actions: ChaosActions = {
   start,
   pause: act('pause', 'paused'),
   resume: act('resume', 'running'),
-  isolate: impossible,
-  split: impossible,
-  slow: impossible,
-  diskFull: impossible,
-  diskSlow: impossible,
-  skew: impossible,
+  inject: impossible,
   heal: () => Promise.resolve(),
 }
 
@@ -76,7 +71,7 @@ const chaos = new ChaosRun(
     workload: options.workload === 'transactions' ? 'transactions' : 'records',
     seed: Number(options.seed),
     durationMs: Number(options.seconds) * 1000,
-    kinds: faultKinds.filter((kind) => options.faults.split(',').includes(kind)),
+    kinds: defaultRunKinds.filter((kind) => options.faults.split(',').includes(kind)),
     pauseMs: 5000,
     rate: Number(options.rate),
     partitions: 6,

@@ -2,16 +2,12 @@
  * Tests that chaos schedules are reproducible, fit the duration, include all fault kinds, and have one fault at a time.
  */
 import t from 'tap'
-import {
-  drawSchedule,
-  type FaultKind,
-  faultKinds,
-  possibleKinds,
-  type SchedulePlan,
-} from '../../../lib/tools/chaos/core/schedule.ts'
+import { drawSchedule, possibleKinds, type SchedulePlan } from '../../../lib/tools/chaos/core/schedule.ts'
 import { decodeValue, encodeValue } from '../../../lib/tools/chaos/core/record-value.ts'
 import { chooseSeed } from '../../support/seed.ts'
+import { type FaultKind, faultsIn } from '../../../lib/common/fault-table.ts'
 
+const faultKinds = faultsIn('run', 'testCluster').filter((kind) => kind !== 'link')
 const seed = chooseSeed()
 const plan: SchedulePlan = { seed, durationMs: 60_000, pauseMs: 1500, kinds: faultKinds, nodes: 3, partitions: 6 }
 

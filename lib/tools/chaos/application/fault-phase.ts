@@ -17,7 +17,7 @@ import {
 import type { Behaviour, Profile } from '../core/application/events.ts'
 import { commitWaitMs } from '../core/application/profile.ts'
 import { findLossWindow, looksWrong, pendingInputs, skippedInputs } from '../core/application/windows.ts'
-import { drawSchedule, type FaultKind, type PlannedFault, type SchedulePlan } from '../core/schedule.ts'
+import { drawSchedule, type PlannedFault, type SchedulePlan } from '../core/schedule.ts'
 import { type Attempt, type CrashPointDeps, reachMs } from './attempt.ts'
 import { batchAttempt } from './batch-attempt.ts'
 import { callAttempt } from './call-attempt.ts'
@@ -29,6 +29,7 @@ import { poisonAttempt } from './poison-attempt.ts'
 import { RequestAttempt } from './request-attempt.ts'
 import type { Results } from './results.ts'
 import type { StateWatch } from './state-watch.ts'
+import type { FaultKind } from '../../../common/fault-table.ts'
 
 /** The faults of a run, and the behaviour that the application must keep under them. */
 export interface FaultPlan {

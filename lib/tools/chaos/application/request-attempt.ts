@@ -8,6 +8,7 @@ import { commitWaitMs } from '../core/application/profile.ts'
 import { findLossWindow, isExposed } from '../core/application/windows.ts'
 import { type Attempt, type CrashPointDeps, HeldRequests, shutdownMs } from './attempt.ts'
 import type { HeldRequest } from './request-watch.ts'
+import { injectionOf } from '../../../common/fault-table.ts'
 
 /** How long a kill after a commit waits for a commit that is ahead of the output, before it takes any commit. */
 const aimMs: Millis = 1000
@@ -183,7 +184,7 @@ export class RequestAttempt implements Attempt {
   /** Lets a leader acknowledge a batch that no follower has, which it does only for `acks=1`. */
   async #failOver({ node }: HeldRequest): Promise<void> {
     const { actions, until } = this.#deps
-    await actions.isolate(node, 'both')
+    await actions.inject(injectionOf('isolate', {}, node))
     this.#release('continue')
     await until(() => false, 300)
     await actions.kill(node)

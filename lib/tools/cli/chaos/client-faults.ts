@@ -4,7 +4,7 @@ import { exit, Failure } from '../../common/failure.ts'
 import { requireState } from '../../local-cluster/cluster-state.ts'
 import { runningBrokers, targetNodes } from '../../local-cluster/node-targets.ts'
 import type { ClientFaultFlags } from './client-flags.ts'
-import { faultNode } from '../../local-chaos/fault-injection.ts'
+import { inject } from '../../local-chaos/fault-injection.ts'
 import { printSettled } from './faults.ts'
 
 /** Injects the fault into the named nodes, or into all running brokers if none is named. */
@@ -18,6 +18,6 @@ export async function chaosClients(effect: string, words: readonly string[], fla
     : targetNodes(words, state, timeoutMs, 'runningBroker'))
   if (nodes.length === 0)
     throw new Failure(exit.conflict, 'no broker is running.', { advice: '"samsa status" shows the nodes.' })
-  const outcomes = nodes.map((node) => faultNode(state, node, fault, timeoutMs))
+  const outcomes = nodes.map(({ id }) => inject(state, { scope: 'node', node: id, fault }, timeoutMs))
   await printSettled('clients', outcomes, startedAt, flags)
 }

@@ -1,12 +1,10 @@
 /** Declares the arguments and flags of `samsa chaos clients`. */
 import { integer } from '../../common/values.ts'
 import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
-import { declareAct, targets, untilHealed } from './flags.ts'
+import { targets, declareFault } from './flags.ts'
 
 export const declareClients = (chaos: CliCommand) =>
-  declareAct(chaos, 'clients')
-    .summary('make brokers slow, silent or failing for clients')
-    .description(`inject a fault between brokers and their clients, ${untilHealed}`)
+  declareFault(chaos, 'clients')
     .argument(
       '<fault>',
       '"slow" delays responses, "silence" discards requests, "refuse" resets connections, "error" returns a Kafka error',
@@ -23,11 +21,5 @@ export const declareClients = (chaos: CliCommand) =>
     .option('--share <share>', 'only this percentage of the selected requests: 10%')
     .option('--for <time>', 'remove the fault after this time: 30s')
     .option('--seed <number>', 'random seed for --share and --jitter (default: 1)', integer(0, 0xffffffff))
-    .examples(
-      'samsa chaos clients slow --delay 2s --jitter 500ms',
-      'samsa chaos clients silence leader:orders/0 --for 30s',
-      'samsa chaos clients refuse --client-id billing',
-      'samsa chaos clients error --api Produce --error NOT_ENOUGH_REPLICAS --share 10%',
-    )
 
 export type ClientFaultFlags = FlagsOf<typeof declareClients>

@@ -1,6 +1,5 @@
 /** `samsa chaos backup|wipe|rollback`: a node loses its data directory, or restarts with an earlier copy of it. */
 import { existsSync } from 'node:fs'
-import type { DiskLossKind } from '../../chaos/core/schedule.ts'
 import { exit, Failure } from '../../common/failure.ts'
 import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { requireState } from '../../local-cluster/cluster-state.ts'
@@ -16,6 +15,7 @@ import {
   unsafeLossFailure,
 } from '../../local-chaos/node-disks.ts'
 import { printOutcomes } from './process-commands.ts'
+import type { FaultKind } from '../../../common/fault-table.ts'
 
 /** How long to wait for lagging replicas and voters to catch up before a command is rejected. */
 const catchUpMs = 2000
@@ -42,7 +42,7 @@ export async function chaosBackup(words: readonly string[], flags: ChaosFlags): 
 }
 
 /** Kills nodes, empties their directories or restores their backups, and restarts those that were running. */
-export async function chaosDiskLoss(kind: DiskLossKind, words: readonly string[], flags: DiskLossFlags): Promise<void> {
+export async function chaosDiskLoss(kind: FaultKind, words: readonly string[], flags: DiskLossFlags): Promise<void> {
   const startedAt = performance.now()
   const state = await requireState(flags.dir)
   const { dir } = state

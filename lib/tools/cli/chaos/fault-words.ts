@@ -1,6 +1,7 @@
 /** Parses `--faults`. */
-import { type FaultKind, defaultRunKinds, possibleKinds } from '../../chaos/core/schedule.ts'
+import { defaultRunKinds, possibleKinds } from '../../chaos/core/schedule.ts'
 import { usageFailure } from '../../common/failure.ts'
+import type { FaultKind } from '../../../common/fault-table.ts'
 
 /** Parses a comma-separated list of faults. Throws Failure for one that is not in `known`. */
 export function faultsOf<Kind extends string>(words: string, known: readonly Kind[]): readonly Kind[] {

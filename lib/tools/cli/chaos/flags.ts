@@ -2,19 +2,14 @@
 import { steps } from '../../../common/request-steps.ts'
 import { commonActions } from '../../chaos/core/application/crash-points.ts'
 import { workloadKinds } from '../../chaos/core/events.ts'
-import { type DiskLossKind, defaultRunKinds, diskLossKinds, runDefaults } from '../../chaos/core/schedule.ts'
+import { defaultRunKinds, diskLossKinds, runDefaults } from '../../chaos/core/schedule.ts'
 import type { ProcessAction } from '../../local-chaos/node-actions.ts'
 import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
 import { integer } from '../../common/values.ts'
 import { positiveNumber } from '../shared/parsers.ts'
-
-/** The name of a subcommand that injects a fault into nodes. */
-export type FaultAction = 'isolate' | 'slow' | 'cpu-slow' | 'disk-full' | 'disk-slow'
-
-/** The name of a subcommand that acts on node processes. */
+import { type FaultKind, faultOptionFlags, faultTable, optionsOfFault } from '../../../common/fault-table.ts'
 
 export const targets = 'node ids, "controller" for the active one, "leader:TOPIC/PARTITION", "random" or "all"'
-export const untilHealed = 'until "samsa chaos heal" or until the node exits'
 
 /** Declares a subcommand with the options that all node commands share. */
 export const declareAct = (chaos: CliCommand, name: string) =>
@@ -33,13 +28,8 @@ export const declareSignal = (
     .argument('<nodes...>', targets)
     .examples(...examples)
 
-export const declareStop = (chaos: CliCommand) =>
-  declareSignal(
-    chaos,
-    'stop',
-    'stop nodes gracefully (SIGTERM), and wait until they exit',
-    'samsa chaos stop 3',
-  ).option('--grace <seconds>', 'how long a node may take to stop before it is killed', positiveNumber, 15)
+export const withGrace = (command: CliCommand<[string[]], ChaosFlags>) =>
+  command.option('--grace <seconds>', 'how long a node may take to stop before it is killed', positiveNumber, 15)
 
 export const declareStart = (chaos: CliCommand) =>
   declareSignal(
@@ -50,62 +40,28 @@ export const declareStart = (chaos: CliCommand) =>
     'samsa chaos start all --no-wait',
   ).option('--no-wait', 'do not wait until the nodes are ready')
 
-export type ProcessFlags = ChaosFlags & Partial<FlagsOf<typeof declareStop> & FlagsOf<typeof declareStart>>
+export type ProcessFlags = ChaosFlags & Partial<FlagsOf<typeof withGrace> & FlagsOf<typeof declareStart>>
 
-export const declareFault = (chaos: CliCommand, action: FaultAction, summary: string, ...examples: readonly string[]) =>
-  declareAct(chaos, action)
-    .summary(summary)
-    .description(`${summary}, ${untilHealed}`)
-    .argument('<nodes...>', targets)
-    .examples(...examples)
+/** Declares the subcommand of a fault with its help and options, but without its arguments. */
+export function declareFault(chaos: CliCommand, kind: FaultKind): CliCommand<[], ChaosFlags> {
+  const { scope, summary, repair, help, options, defaults } = faultTable[kind]
+  const ending =
+    scope === 'directory'
+      ? 'running nodes are killed first, and restarted afterwards'
+      : `"samsa chaos ${repair}"${repair === 'heal' && scope !== 'sides' ? ' or a restart of the node' : ''} ends the fault`
+  const command = declareAct(chaos, kind).summary(summary).description(`${summary}; ${ending}`)
+  for (const name of optionsOfFault(kind)) {
+    const preset = defaults?.[name] === undefined ? '' : ` (default: ${defaults[name]})`
+    if (name !== 'by') command.built.option(faultOptionFlags[name], `${options?.[name]}${preset}`)
+  }
+  command.examples(...(help?.examples ?? []).map((words) => `samsa chaos ${kind} ${words}`))
+  return help?.note === undefined ? command : command.note(help.note)
+}
 
-const slowNote =
-  'The cluster works around a slow node or link within seconds. To make it wait as Kafka does, start it with --set samsa.slow.broker.handling.enable=false.'
-
-export const declareSlow = (chaos: CliCommand) =>
-  declareFault(chaos, 'slow', 'delay or drop messages between nodes', 'samsa chaos slow 2 --delay 200ms --loss 5%')
-    .option('--delay <time>', 'delay of each message, in each direction: 200ms, 1s')
-    .option('--loss <share>', 'percentage of messages to drop, in each direction: 5%')
-    .option('--in', 'affect only incoming messages')
-    .option('--out', 'affect only outgoing messages')
-    .note(slowNote)
-
-/** The share of the time for which `cpu-slow` lets a node run if `--share` is not given. */
-export const defaultCpuShare = '15%'
-
-export const declareCpuSlow = (chaos: CliCommand) =>
-  declareFault(chaos, 'cpu-slow', 'let nodes run for only a share of the time', 'samsa chaos cpu-slow 2 --share 15%')
-    .option('--share <share>', `percentage of the time in which the node runs (default: ${defaultCpuShare})`)
-    .note(slowNote)
-
-export type FaultFlags = FlagsOf<typeof declareSlow> & Partial<FlagsOf<typeof declareCpuSlow>>
-
-export const declareLink = (chaos: CliCommand) =>
-  declareAct(chaos, 'link')
-    .summary('cut, delay or degrade the link between two nodes')
-    .description(`cut the link between two nodes, or delay or drop its messages, ${untilHealed}`)
-    .argument('<from>', 'a node id, "controller" or "leader:TOPIC/PARTITION"')
-    .argument('<to>', 'the node at the other end')
-    .option('--delay <time>', 'delay each message, in each direction, instead of cutting the link: 200ms, 1s')
-    .option('--loss <share>', 'drop this percentage of the messages, instead of cutting the link: 30%')
-    .option('--one-way', 'affect only the messages from the first node to the second')
-    .examples('samsa chaos link 2 3', 'samsa chaos link 2 3 --loss 30%', 'samsa chaos link controller 2 --one-way')
-    .note(slowNote)
-
-export type LinkFlags = FlagsOf<typeof declareLink>
-
-export const declareDiskLoss = (
-  chaos: CliCommand,
-  kind: DiskLossKind,
-  summary: string,
-  ...examples: readonly string[]
-) =>
-  declareAct(chaos, kind)
-    .summary(summary)
-    .description(`${summary}; running nodes are killed first, and restarted afterwards`)
+export const declareDiskLoss = (chaos: CliCommand, kind: FaultKind) =>
+  declareFault(chaos, kind)
     .argument('<nodes...>', targets)
     .option('--force', 'proceed even if the other running nodes may not have all the data')
-    .examples(...examples)
 
 export type DiskLossFlags = FlagsOf<typeof declareDiskLoss>
 
@@ -151,7 +107,7 @@ export const declareChaosRun = (chaos: CliCommand) =>
     )
     .option('--pause-between <seconds>', 'mean time between faults', positiveNumber, runDefaults.pauseBetween)
     .option('--hold <time>', 'how long each fault lasts: 20s (default: a few seconds, and longer for partial faults)')
-    .option('--max-outage <time>', 'report an anomaly if a partition acknowledges no write for longer than this: 3s')
+    .option('--max-outage <time>', 'report an anomaly if a client of any workload, such as a producer, a consumer or a transaction, makes no progress for longer than this: 3s')
     .addOption(
       new Option(
         '--workload <kind>',

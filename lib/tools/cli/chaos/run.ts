@@ -3,7 +3,7 @@ import type { ChaosRunFlags } from './flags.ts'
 import { deleteTopics } from '../../../client/admin/topics.ts'
 import { type FaultEvent, type HealedEvent, parseEvent } from '../../chaos/core/events.ts'
 import { HistoryChecker, type Verdict } from '../../chaos/core/history-checker.ts'
-import { isDiskLoss, runDefaults, runFaultKinds } from '../../chaos/core/schedule.ts'
+import { isDiskLoss, runDefaults } from '../../chaos/core/schedule.ts'
 import type { ChaosDeps } from '../../chaos/deps.ts'
 import { parseTimeLimit } from '../../chaos/fault-values.ts'
 import { ChaosRun, UnhealthyClusterError, type RunOptions, scheduleOf, topicsOf } from '../../chaos/run.ts'
@@ -27,6 +27,7 @@ import { processesOf, usageOf } from '../../local-chaos/node-processes.ts'
 import { describeDownNode, downNodes } from '../../local-cluster/readiness.ts'
 import { activeController } from '../../local-cluster/node-targets.ts'
 import { terminationSignals } from '../../../platform/signals.ts'
+import { faultsIn, faultTable } from '../../../common/fault-table.ts'
 
 /** Runs the faults, and prints the verdict. */
 export async function chaosRun(flags: ChaosRunFlags): Promise<number> {
@@ -48,7 +49,7 @@ async function runOn(state: ClusterState, flags: ChaosRunFlags): Promise<number>
       `Increase --seconds, or reduce ${flags.hold === undefined ? '' : '--hold or '}--pause-between.`,
     )
   // `heal` fails if fault injection is disabled, so calling it here reports that problem before the run starts.
-  if (options.kinds.some((kind) => !['kill', 'kill-all', 'pause', 'stop'].includes(kind))) await actions.heal()
+  if (options.kinds.some((kind) => faultTable[kind].repair === 'heal' || isDiskLoss(kind))) await actions.heal()
   if (options.kinds.some(isDiskLoss)) await requireRedundancy(state, options)
   const screen = new ChaosScreen()
   const file = await HistoryFile.create(state.dir, options.seed, new Date())
@@ -143,7 +144,7 @@ function optionsOf(state: ClusterState, flags: ChaosRunFlags): RunOptions {
     throw usageFailure(`--replication-factor ${replicas} needs ${replicas} brokers, but there are ${brokers.length}.`)
   // No cluster accepts writes while all of its nodes are down, so that outage would fail every run with a limit.
   const omitsKillAll = flags.maxOutage !== undefined && flags.faults === undefined
-  const kinds = nodeFaults(flags.faults, state.nodes.length, runFaultKinds).filter(
+  const kinds = nodeFaults(flags.faults, state.nodes.length, faultsIn('run')).filter(
     (kind) => !omitsKillAll || kind !== 'kill-all',
   )
   const seed = flags.seed ?? systemRandom.below(1_000_000_000)

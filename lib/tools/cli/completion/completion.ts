@@ -1,6 +1,6 @@
 /** `samsa completion`, and the hidden `samsa complete`, which its scripts call for suggestions. */
 import type { Command, Option } from 'commander'
-import { runFaultKinds } from '../../chaos/core/schedule.ts'
+import { defaultRunKinds } from '../../chaos/core/schedule.ts'
 import { listGroups } from '../../../client/admin/groups.ts'
 import { readState } from '../../local-cluster/cluster-state.ts'
 import { usageFailure } from '../../common/failure.ts'
@@ -12,6 +12,9 @@ import { takesTopics } from '../shared/aliases.ts'
 import { tryRequest } from '../shared/with-cluster.ts'
 import { isHiddenTopic } from '../../../common/topic-names.ts'
 import type { TargetFlags } from '../target/resolve.ts'
+import { faultsIn } from '../../../common/fault-table.ts'
+import { clientEffects } from '../../../common/client-faults.ts'
+import { testedKinds } from '../../chaos/core/application/crash-points.ts'
 
 const bash = `# bash completion for samsa
 _samsa() {
@@ -59,7 +62,7 @@ export async function complete(program: Command, words: readonly string[]): Prom
       ? await valuesOf(pending, last, words)
       : last.startsWith('-')
         ? optionsOf(command)
-        : [...commandsOf(command), ...(await argumentsOf(path, given, words))]
+        : [...commandsOf(command), ...(await argumentsOf(command, path, given, words))]
   for (const [word, description] of suggestions) if (word.startsWith(last)) print(`${word}\t${description}`)
 }
 
@@ -116,20 +119,21 @@ async function valuesOf(
   if (long === '--topic' || long === '--topics') return topicNames(words)
   if (long === '--group' || long === '--groups') return groupNames(words)
   if (long === '--drain' || long === '--brokers') return nodeIds(words)
-  return long === '--faults' ? faultWords(last) : []
+  return long === '--faults' ? faultWords(last, words) : []
 }
 
 async function argumentsOf(
+  command: Command,
   path: readonly string[],
   given: readonly string[],
   words: readonly string[],
 ): Promise<readonly Suggestion[]> {
   const [first, second] = path
+  if (first === 'chaos') return chaosArguments(command, given.length, words)
   const topics = takesTopics[path.join(' ')]
   if (topics === 'all' || (topics === 'first' && given.length === 0)) return topicNames(words)
   if (takesGroups(path, given.length)) return groupNames(words)
-  if (takesNodes(path, given.length))
-    return [...(await nodeIds(words)), ...(first === 'chaos' ? Object.entries(targetWords) : [])]
+  if (takesNodes(path, given.length)) return nodeIds(words)
   if (first === 'completion' && given.length === 0) return plain(Object.keys(scripts))
   if (first !== 'config' || second === undefined) return []
   if (given.length === 0) return plain(['topic', 'group', 'broker', 'cluster'])
@@ -137,11 +141,14 @@ async function argumentsOf(
   return given[0] === 'topic' ? topicNames(words) : given[0] === 'group' ? groupNames(words) : []
 }
 
-/** The number of node arguments for each `chaos` subcommand that accepts only a limited number. */
-const chaosNodes: Readonly<Record<string, number>> = { run: 0, check: 0, split: 0, skew: 1 }
+/** Suggests values for the next declared argument of a `chaos` subcommand. */
+async function chaosArguments({ registeredArguments: declared }: Command, givenCount: number, words: readonly string[]): Promise<readonly Suggestion[]> {
+  const name = (declared[givenCount] ?? declared.find(({ variadic }) => variadic))?.name() ?? ''
+  if (name === 'fault') return plain(clientEffects)
+  return ['nodes', 'node', 'from', 'to'].includes(name) ? [...(await nodeIds(words)), ...Object.entries(targetWords)] : []
+}
 
 function takesNodes([first = '', second]: readonly string[], givenCount: number): boolean {
-  if (first === 'chaos') return second !== undefined && givenCount < (chaosNodes[second] ?? Infinity)
   if (givenCount > 0) return false
   return (
     first === 'logs' ||
@@ -158,9 +165,10 @@ function takesGroups([first, second]: readonly string[], given: number): boolean
 }
 
 /** Suggests fault kinds for the last item of a comma-separated list. */
-function faultWords(last: string): readonly Suggestion[] {
+function faultWords(last: string, [first, second]: readonly string[]): readonly Suggestion[] {
   const before = last.slice(0, last.lastIndexOf(',') + 1)
-  return plain(runFaultKinds.filter((kind) => !before.split(',').includes(kind)).map((kind) => `${before}${kind}`))
+  const kinds: readonly string[] = first !== 'chaos' ? defaultRunKinds : second === 'app' ? testedKinds : faultsIn('run')
+  return plain(kinds.filter((kind) => !before.split(',').includes(kind)).map((kind) => `${before}${kind}`))
 }
 
 /** Ids of the nodes of a local cluster. */

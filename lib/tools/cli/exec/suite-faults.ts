@@ -5,7 +5,7 @@ import { messageOf } from '../../../common/errors.ts'
 import { delay } from '../../../io/delay.ts'
 import { chaosClient } from '../../chaos/clients.ts'
 import type { FaultEvent, HealedEvent } from '../../chaos/core/events.ts'
-import { drawSchedule, type FaultKind, runDefaults } from '../../chaos/core/schedule.ts'
+import { drawSchedule, runDefaults } from '../../chaos/core/schedule.ts'
 import { FaultInjector } from '../../chaos/fault-injector.ts'
 import { TopicWatch } from '../../chaos/topic-watch.ts'
 import { type ClusterState, requireState } from '../../local-cluster/cluster-state.ts'
@@ -14,6 +14,7 @@ import { activeController } from '../../local-cluster/node-targets.ts'
 import { chaosActions } from '../../local-chaos/fault-injection.ts'
 import { processesOf } from '../../local-chaos/node-processes.ts'
 import { say } from '../shared/output.ts'
+import type { FaultKind } from '../../../common/fault-table.ts'
 
 /** The length of the fault schedule. No test suite is expected to run longer. */
 const longestMs = 3_600_000

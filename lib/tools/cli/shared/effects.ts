@@ -3,6 +3,8 @@
  * read-only profile and closed output.
  */
 import { assert } from '../../../common/assert.ts'
+import { faultsIn, repairs } from '../../../common/fault-table.ts'
+import { isDiskLoss } from '../../chaos/core/schedule.ts'
 
 /** A command `destroys` if it can remove data, offsets or permissions that no other command brings back. */
 export type Effect = 'reads' | 'changes' | 'destroys'
@@ -44,9 +46,8 @@ export const effects: Readonly<Record<string, Rule<Effect>>> = {
   ...destroys('backup', 'prune'),
   ...changes('cert', 'renew'),
   ...reads('chaos', 'check'),
-  ...changes('chaos', 'kill', 'pause', 'resume', 'stop', 'start', 'heal', 'run', 'app', 'at', 'clients', 'backup'),
-  ...changes('chaos', 'isolate', 'link', 'split', 'slow', 'cpu-slow', 'disk-full', 'disk-slow', 'skew'),
-  ...destroys('chaos', 'wipe', 'rollback'),
+  ...changes('chaos', 'run', 'app', 'at', 'backup', ...repairs, ...faultsIn('command').filter((kind) => !isDiskLoss(kind))),
+  ...destroys('chaos', ...faultsIn('command').filter(isDiskLoss)),
   ...reads('cluster', 'describe', 'safe-to-stop'),
   ...changes('cluster', 'maintenance enable', 'maintenance disable', 'rebalance', 'enable-share-groups'),
   ...destroys('cluster', 'decommission', 'unregister', 'finalize-upgrade'),

@@ -7,6 +7,7 @@ import { defaultDir, dirFlag, statePath } from '../../local-cluster/cluster-file
 import type { ClusterState } from '../../local-cluster/cluster-state.ts'
 import { say } from '../shared/output.ts'
 import type { UpFlags } from './flags.ts'
+import { describeFault } from '../../../common/fault-text.ts'
 
 const faultsMs = 5000
 
@@ -25,7 +26,7 @@ export async function reportRunningNodes(state: ClusterState, started: readonly 
   const nodes = state.nodes.filter(({ id }) => !started.includes(id))
   if (nodes.length === 0) return
   for (const warning of outdatedWarnings(outdatedNodes(nodes), state.dir)) say(warning)
-  const { activeFaults, describeFault } = await import('../../local-chaos/fault-injection.ts')
+  const { activeFaults } = await import('../../local-chaos/fault-injection.ts')
   const faults = await activeFaults({ ...state, nodes }, faultsMs)
   const faulty = nodes.map(({ id }) => id).filter((id) => (faults.get(id) ?? []).length > 0)
   const kinds = new Set(faulty.flatMap((id) => faults.get(id) ?? []).map(describeFault))

@@ -8,29 +8,41 @@ import * as v from 'valibot'
 import { HttpFailure } from '../failure.ts'
 import { body, whole } from '../input.ts'
 import type { HttpOptions } from '../types.ts'
+import { faultsIn, isFaultKind, optionsOfFault, repairs } from '../../../common/fault-table.ts'
+import { maxSkewMs } from '../../../common/faults.ts'
 
 const nodeIds = v.pipe(v.array(whole(0, 2 ** 31 - 1)), v.minLength(1), v.maxLength(100))
-const nodesOnly = { nodes: nodeIds }
-const delay = v.optional(whole(0, 600_000))
-const command = v.variant('action', [
-  v.strictObject({
-    action: v.picklist(['kill', 'pause', 'resume', 'stop', 'start', 'isolate', 'disk-full', 'heal']),
-    ...nodesOnly,
-  }),
-  v.strictObject({ action: v.literal('disk-slow'), ...nodesOnly, delayMs: delay }),
-  v.strictObject({
-    action: v.literal('slow'),
-    ...nodesOnly,
-    delayMs: delay,
-    lossPercent: v.optional(v.pipe(v.number(), v.minValue(0), v.maxValue(100))),
-  }),
-])
+const percent = v.optional(v.pipe(v.number(), v.minValue(0), v.maxValue(100)))
+const command = v.strictObject({
+  action: v.picklist([...faultsIn('http'), ...repairs]),
+  nodes: nodeIds,
+  delayMs: v.optional(whole(0, 600_000)),
+  lossPercent: percent,
+  sharePercent: percent,
+  skewMs: v.optional(whole(-maxSkewMs, maxSkewMs)),
+})
 
-/** Converts a request to the arguments of `samsa chaos`. */
-export function chaosArguments(request: v.InferOutput<typeof command>): readonly string[] {
-  const words = [request.action, ...request.nodes.map(String)]
-  if ('delayMs' in request && request.delayMs !== undefined) words.push('--delay', `${request.delayMs}ms`)
-  if ('lossPercent' in request && request.lossPercent !== undefined) words.push('--loss', `${request.lossPercent}%`)
+/** The fields of a request, each with the option that it sets and its unit. */
+const fields = [
+  ['delayMs', 'delay', 'ms'],
+  ['lossPercent', 'loss', '%'],
+  ['sharePercent', 'share', '%'],
+  ['skewMs', 'by', 'ms'],
+] as const
+
+/** Converts a request to the arguments of `samsa chaos`. Throws HttpFailure. */
+function chaosArguments(request: v.InferOutput<typeof command>): readonly string[] {
+  const { action, nodes } = request
+  const options = isFaultKind(action) ? optionsOfFault(action) : []
+  // The command would take a second node for the missing time.
+  if (options.includes('by') && request.skewMs === undefined)
+    throw new HttpFailure(400, 'INVALID_REQUEST', `The action "${action}" needs the field "skewMs".`)
+  const words = [action, ...nodes.map(String)]
+  for (const [field, option, unit] of fields) {
+    if (request[field] === undefined) continue
+    if (!options.includes(option)) throw new HttpFailure(400, 'INVALID_REQUEST', `The action "${action}" has no field "${field}".`)
+    words.push(...(option === 'by' ? [] : [`--${option}`]), `${request[field]}${unit}`)
+  }
   // Do not wait, because the web UI shows when the node is ready.
   if (request.action === 'start') words.push('--no-wait')
   return words

@@ -3,9 +3,9 @@
  */
 import { plural } from '../../../common/quantities.ts'
 import type { ClusterEvent, ClusterEventKind } from '../../../common/traffic.ts'
-import type { NodeView } from '../../http/api/cluster.ts'
 import type { PartitionHistory } from '../../http/api/topics.ts'
 import { partitionName, type Picture } from './picture.ts'
+import { faultText } from '../../../common/fault-text.ts'
 
 /** An entry in the timeline. */
 export interface Moment {
@@ -21,21 +21,6 @@ export interface Moment {
 type Report = (tone: Moment['tone'], text: string, mark?: string) => void
 
 const namedPartitions = 3
-
-const faultNames: Readonly<Record<NodeView['faults'][number]['kind'], string>> = {
-  cut: 'isolated',
-  slow: 'slow network',
-  client: 'client fault',
-  diskFull: 'disk full',
-  diskSlow: 'slow disk',
-  cpuSlow: 'slow CPU',
-  skew: 'clock skew',
-}
-
-/** Formats faults as in "isolated, slow disk". */
-export function faultText(faults: NodeView['faults']): string {
-  return [...new Set(faults.map(({ kind }) => faultNames[kind]))].join(', ')
-}
 
 const fencedText = (id: number): string => `Node ${id} is fenced: it is down or cannot reach the controller.`
 const electionText = (id: number, epoch: number): string => `Node ${id} was elected controller for epoch ${epoch}.`

@@ -4,11 +4,11 @@ import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { parseDelay, parseSides, parseLoss, parseSkew } from '../../../../lib/tools/chaos/fault-values.ts'
 import { Failure } from '../../../../lib/tools/common/failure.ts'
-import { describeFault } from '../../../../lib/tools/local-chaos/fault-injection.ts'
 import { assertExcludes, assertMatch } from '../../../support/assertions.ts'
 import { runCommand } from '../../../support/commands.ts'
 import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 import { until } from '../../../support/waiting.ts'
+import { describeFault } from '../../../../lib/common/fault-text.ts'
 
 interface NodeShape {
   readonly id: number

@@ -1,6 +1,5 @@
 /** Crash points: faults that are injected at an exact step of an application, and the order in which they are tried. */
 import { type Breakpoint, breakpoints, partsOf, type Step } from '../../../../common/request-steps.ts'
-import { applicationFaultKinds, type FaultKind, faultKinds, noticedKinds } from '../schedule.ts'
 import { SeededRandom } from '../seeded-random.ts'
 import {
   type CallPoint,
@@ -13,6 +12,7 @@ import {
   splitCallPoint,
 } from './call-points.ts'
 import type { Profile } from './events.ts'
+import { type FaultKind, faultsIn, faultTable } from '../../../../common/fault-table.ts'
 
 /** The faults of `--faults` that exist only at crash points. */
 export const requestFaultKinds = [
@@ -28,10 +28,10 @@ export const requestFaultKinds = [
 export type TestedKind = FaultKind | (typeof requestFaultKinds)[number]
 
 /** The faults that a run against an application supports, and those that it injects by default. */
-export const testedKinds: readonly TestedKind[] = [...applicationFaultKinds, ...requestFaultKinds, ...faultKinds]
+export const testedKinds: readonly TestedKind[] = [...requestFaultKinds, ...faultsIn('app')]
 export const defaultKinds: readonly TestedKind[] = [
   ...requestFaultKinds.filter((kind) => kind !== 'poison'),
-  ...noticedKinds,
+  ...faultsIn('app').filter((kind) => faultTable[kind].roles?.includes('noticed') === true),
 ]
 
 /** Returns whether a fault is injected at random times. */

@@ -6,6 +6,7 @@ import { isCrashPoint } from './crash-points.ts'
 import type { InputEvent, ProcessEvent } from './events.ts'
 import { type Observation, type Output, recordName, type SeenFault, sentAt } from './observation.ts'
 import { byTime, type PartitionHistory, type Tenure } from './partition-history.ts'
+import { faultTable, isFaultKind } from '../../../../common/fault-table.ts'
 
 /** An entry in the timeline that is shown to the user. */
 export interface Moment {
@@ -111,22 +112,9 @@ function tenureMoments(seen: Observation, { name }: PartitionHistory, tenure: Te
   return [assigned, { t, text: `the owner of ${name} ${how} the group${reason.slice(0, 100)}` }]
 }
 
-const faultTexts: Readonly<Record<string, string>> = {
-  kill: 'killed',
-  'kill-all': 'killed',
-  stop: 'stopped',
-  pause: 'paused',
-  isolate: 'isolated from the other nodes',
-  'one-way': 'isolated from the other nodes in one direction',
-  split: 'isolated from the other nodes',
-  slow: 'on a slow network',
-  'disk-full': 'out of disk space',
-  'disk-slow': 'slowed down by its disk',
-}
-
 function faultText({ kind, nodes, healedAt }: SeenFault): string {
   const until = healedAt === Infinity ? '' : ` (until ${(healedAt / 1000).toFixed(1)} s)`
-  return `${nodeNames(nodes)} ${nodes.length === 1 ? 'was' : 'were'} ${faultTexts[kind] ?? kind}${until}`
+  return `${nodeNames(nodes)} ${nodes.length === 1 ? 'was' : 'were'} ${isFaultKind(kind) ? faultTable[kind].story : kind}${until}`
 }
 
 const processTexts: Readonly<Record<ProcessEvent['what'], string>> = {
