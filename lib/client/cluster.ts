@@ -2,7 +2,6 @@
  * A client's view of a cluster: brokers, partition leaders, and connections. Metadata is cached until it expires or an
  * error shows that it is stale.
  */
-import { setMaxListeners } from 'node:events'
 import { type Address, formatAddress } from '../common/address.ts'
 import { backoffMs } from '../common/backoff.ts'
 import { messageOf, errorName, type ErrorName } from '../common/errors.ts'
@@ -12,11 +11,12 @@ import { version } from '../common/version.ts'
 import { delay } from '../io/delay.ts'
 import type { ResponseOf } from '../protocol/schema.ts'
 import { metadata as metadataApi } from '../protocol/schemas/03-metadata.ts'
-import { Connection, type ConnectionOptions } from './connection.ts'
+import type { Connection, ConnectionOptions } from './connection.ts'
 import { ResponseError, ClientError, connectReason, isTransient, shouldRetry } from './errors.ts'
 import { firstResponse } from './hedged-request.ts'
 import type { ClientDeps } from './deps.ts'
 import { leaderCheckMs, withWatch } from './time-limit.ts'
+import { ConnectionPool } from './connection-pool.ts'
 
 /** Connection, retry and metadata settings. See `defaultClusterOptions` for the defaults. */
 export interface ClusterOptions extends ConnectionOptions {
@@ -107,23 +107,17 @@ interface CachedTopic {
 export class Cluster {
   readonly options: ClusterOptions
   readonly deps: ClientDeps
-  /** Connections keyed by purpose and address, including pending and closed ones. */
-  readonly #connections = new Map<string, Promise<Connection>>()
-  readonly #open = new Map<string, Connection>()
-  readonly #ended = new AbortController()
+  readonly #pool: ConnectionPool
   readonly #topics = new Map<string, CachedTopic>()
   readonly #refreshing = new Map<string, Promise<TopicInfo>>()
   #brokers = new Map<NodeId, BrokerInfo>()
   /** Every address that a broker has advertised. Bootstrap addresses are not necessarily among them. */
   readonly #advertised = new Set<string>()
-  #firstResponder: string | undefined
-  #closed = false
 
   constructor(options: Partial<ClusterOptions> & Pick<ClusterOptions, 'bootstrap'>, deps: ClientDeps) {
     this.options = { ...defaultClusterOptions, ...options }
     this.deps = deps
-    // Disable the listener leak warning, because every connection adds a listener to this signal.
-    setMaxListeners(0, this.#ended.signal)
+    this.#pool = new ConnectionPool(this.options, deps)
   }
 
   /**
@@ -216,7 +210,7 @@ export class Cluster {
   /** Returns a partition's metadata. Throws ResponseError if the partition does not exist or has no leader. */
   ledPartition(info: TopicInfo, partition: number): PartitionInfo {
     const metadata = info.partitions[partition]
-    const broker = this.#firstResponder ?? ''
+    const broker = this.#pool.firstResponder ?? ''
     const about = { topic: info.name, partition }
     if (metadata === undefined) throw new ResponseError('UNKNOWN_TOPIC_OR_PARTITION', broker, null, about)
     if (metadata.leader >= 0 && (metadata.error === 'NONE' || metadata.error === 'REPLICA_NOT_AVAILABLE'))
@@ -236,7 +230,7 @@ export class Cluster {
       this.#markLedStale(id)
       throw this.#notListed(id)
     }
-    const open = this.#open.get(`${purpose} ${formatAddress(info)}`)
+    const open = this.#pool.opened(formatAddress(info), purpose)
     return open?.isOpen === true ? open : this.#whileListed(info, this.#connectTo(info, purpose))
   }
 
@@ -248,9 +242,10 @@ export class Cluster {
 
   async #connectTo(info: BrokerInfo, purpose: Purpose): Promise<Connection> {
     try {
-      return await this.#connect(info, purpose)
+      return await this.#pool.connect(info, purpose)
     } catch (error) {
-      if (!(error instanceof ClientError) || error.kind !== 'connect' || this.#firstResponder === undefined) throw error
+      if (!(error instanceof ClientError) || error.kind !== 'connect' || this.#pool.firstResponder === undefined)
+        throw error
       this.#brokers.delete(info.id)
       if (this.#isBootstrap(info)) throw error
       throw new ClientError('unreachable', this.#explainUnreachable(info, error), error)
@@ -312,7 +307,7 @@ export class Cluster {
     )
     const responsive = [...addresses].filter(([name]) => this.#isResponsive(name))
     // An outdated broker accepts connections and then closes them, so the most recently closed one comes last.
-    const closed = [...this.#open.values()].flatMap(({ isOpen, address }) => (isOpen ? [] : address))
+    const closed = this.#pool.closedAddresses
     const rankOf = (name: string): number => (this.#isResponsive(name) ? -1 : closed.lastIndexOf(name))
     const order = [...new Map([...responsive, ...addresses]).entries()].sort(
       ([a], [b]) => Number(a === lastChoice) - Number(b === lastChoice) || rankOf(a) - rankOf(b),
@@ -321,7 +316,7 @@ export class Cluster {
       order,
       ([name, address]) =>
         async () =>
-          send(await this.#connect(address, this.#isWaiting(name) ? 'spare' : 'main')),
+          send(await this.#pool.connect(address, this.#isWaiting(name) ? 'spare' : 'main')),
     )
     try {
       return await firstResponse(attempts, this.deps.clock, hungAfterMs)
@@ -347,7 +342,7 @@ export class Cluster {
         return await attempt()
       } catch (error) {
         const delayMs = backoffMs(failures, retryBackoffMs, retryBackoffMaxMs)
-        const mayRetry = !this.#closed && isRetriable(error)
+        const mayRetry = !this.#pool.isClosed && isRetriable(error)
         if (!mayRetry || this.deps.clock.monotonic() + delayMs >= deadline) throw error
         await this.delay(delayMs)
       }
@@ -376,18 +371,15 @@ export class Cluster {
 
   /** Closes all connections; pending requests fail. */
   close(): void {
-    this.#closed = true
-    this.#ended.abort()
-    this.#connections.clear()
-    this.#open.clear()
+    this.#pool.close()
   }
 
   #isResponsive(address: string): boolean {
-    return this.#open.get(`main ${address}`)?.isOpen === true && !this.#isWaiting(address)
+    return this.#pool.opened(address, 'main')?.isOpen === true && !this.#isWaiting(address)
   }
 
   #isWaiting(address: string): boolean {
-    return this.#open.get(`main ${address}`)?.isSilentFor(hungAfterMs) === true
+    return this.#pool.opened(address, 'main')?.isSilentFor(hungAfterMs) === true
   }
 
   #shuffled<T>(values: T[]): T[] {
@@ -402,42 +394,11 @@ export class Cluster {
     return this.options.bootstrap.some((server) => server.host === address.host && server.port === address.port)
   }
 
-  async #connect(address: Address, purpose: Purpose): Promise<Connection> {
-    const key = `${purpose} ${formatAddress(address)}`
-    const existing = this.#connections.get(key)
-    if (existing !== undefined) {
-      const connection = await existing
-      if (connection.isOpen) return connection
-      // A connection that has exceeded the idle limit is not `isOpen`, but its socket must still be closed.
-      connection.close()
-      if (this.#connections.get(key) === existing) this.#removeConnection(key)
-      return this.#connect(address, purpose)
-    }
-    if (this.#closed) throw new ClientError('stopped', 'The client is closed.')
-    const opening = Connection.open(address, this.deps, this.options, this.#ended.signal)
-    this.#connections.set(key, opening)
-    try {
-      const connection = await opening
-      if (this.#closed) connection.close()
-      this.#open.set(key, connection)
-      this.#firstResponder ??= connection.address
-      return connection
-    } catch (error) {
-      if (this.#connections.get(key) === opening) this.#removeConnection(key)
-      throw error
-    }
-  }
-
-  #removeConnection(key: string): void {
-    this.#connections.delete(key)
-    this.#open.delete(key)
-  }
-
   #explainUnreachable(info: BrokerInfo, error: ClientError): string {
     const reason = error.cause === undefined ? 'no response' : connectReason(error.cause)
     return (
       `Broker ${info.id} is advertised as ${formatAddress(info)}, which this machine cannot reach: ${reason}.\n` +
-      `  ${this.#firstResponder ?? ''} is reachable, so either broker ${info.id} is down, or its advertised.listeners address is reachable only from other machines.`
+      `  ${this.#pool.firstResponder ?? ''} is reachable, so either broker ${info.id} is down, or its advertised.listeners address is reachable only from other machines.`
     )
   }
 }

@@ -2,6 +2,7 @@
 import type { Address } from '../common/address.ts'
 import type { Clock, Random } from '../common/deps.ts'
 import type { Login } from './sasl.ts'
+import type { Turns } from '../io/turns.ts'
 
 /** Receives the events of a channel. `onClose` is called exactly once, and no event follows it. */
 export interface ChannelListener {
@@ -31,6 +32,8 @@ export interface ClientDeps {
   readonly connect: Connect
   readonly clock: Clock
   readonly random: Random
+  /** The budget of the node whose event loop the client shares. */
+  readonly turns?: Turns
   /** The SASL authenticator, or undefined if the client does not authenticate. */
   readonly login?: Login | undefined
 }

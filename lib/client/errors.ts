@@ -302,7 +302,8 @@ const reasons: Record<string, string> = {
   EPIPE: 'the connection was reset',
 }
 
-function errnoOf(error: unknown): string | undefined {
+/** Returns the code of a system error, such as ECONNREFUSED. */
+export function errnoOf(error: unknown): string | undefined {
   if (error instanceof AggregateError) return errnoOf(error.errors[0])
   if (!(error instanceof Error) || !('code' in error)) return undefined
   return typeof error.code === 'string' ? error.code : undefined

@@ -100,54 +100,101 @@ const ofDirectory = {
 const ofApplication = { scope: 'application', places: ['app', 'testCluster'], roles: ['noticed'] } as const
 
 const rows = {
-  'app-kill': { ...ofApplication, summary: 'kill the application', repair: 'start', holdMs: [100, 2000], story: 'killed' },
-  'app-stop': { ...ofApplication, summary: 'stop the application', repair: 'start', holdMs: [0, 1000], story: 'stopped' },
-  'app-pause': { ...ofApplication, summary: 'pause the application', repair: 'resume', holdMs: [500, 8000], story: 'paused' },
+  'app-kill': {
+    ...ofApplication,
+    summary: 'kill the application',
+    repair: 'start',
+    holdMs: [100, 2000],
+    story: 'killed',
+  },
+  'app-stop': {
+    ...ofApplication,
+    summary: 'stop the application',
+    repair: 'start',
+    holdMs: [0, 1000],
+    story: 'stopped',
+  },
+  'app-pause': {
+    ...ofApplication,
+    summary: 'pause the application',
+    repair: 'resume',
+    holdMs: [500, 8000],
+    story: 'paused',
+  },
   kill: {
-    scope: 'process', action: 'kill', places: everywhere,
-    summary: 'kill nodes to simulate a crash (SIGKILL)', repair: 'start',
+    scope: 'process',
+    action: 'kill',
+    places: everywhere,
+    summary: 'kill nodes to simulate a crash (SIGKILL)',
+    repair: 'start',
     help: { section: 'Common commands', examples: ['controller', 'leader:orders/0', '1 2'] },
-    holdMs: [200, 3000], roles: ['noticed'], story: 'killed',
+    holdMs: [200, 3000],
+    roles: ['noticed'],
+    story: 'killed',
     button: { text: 'Kill', title: 'Kills the process immediately, like kill -9' },
   },
   pause: {
-    scope: 'process', action: 'pause', places: everywhere,
-    summary: 'pause nodes to simulate a hang (SIGSTOP)', repair: 'resume',
+    scope: 'process',
+    action: 'pause',
+    places: everywhere,
+    summary: 'pause nodes to simulate a hang (SIGSTOP)',
+    repair: 'resume',
     help: { section: 'Processes', examples: ['2', 'random'] },
     // This range spans the default session timeout.
-    holdMs: [500, 6000], roles: ['noticed', 'delaying'], story: 'paused',
+    holdMs: [500, 6000],
+    roles: ['noticed', 'delaying'],
+    story: 'paused',
     button: { text: 'Pause', title: 'Freezes the process while its connections stay open' },
   },
   stop: {
-    scope: 'process', action: 'stop', places: onRealNodes,
-    summary: 'stop nodes gracefully (SIGTERM), and wait until they exit', repair: 'start',
+    scope: 'process',
+    action: 'stop',
+    places: onRealNodes,
+    summary: 'stop nodes gracefully (SIGTERM), and wait until they exit',
+    repair: 'start',
     help: { section: 'Processes', examples: ['3'] },
-    holdMs: [200, 2500], roles: ['noticed'], story: 'stopped',
+    holdMs: [200, 2500],
+    roles: ['noticed'],
+    story: 'stopped',
   },
   isolate: {
-    scope: 'links', fault: cutOrSlow, places: everywhere,
-    summary: 'cut nodes off from all other nodes, but not from clients', repair: 'heal',
+    scope: 'links',
+    fault: cutOrSlow,
+    places: everywhere,
+    summary: 'cut nodes off from all other nodes, but not from clients',
+    repair: 'heal',
     help: { section: 'Network', examples: ['2', 'controller --in'] },
     options: directions,
-    holdMs: [800, 5000], roles: ['noticed'], story: 'isolated from the other nodes',
+    holdMs: [800, 5000],
+    roles: ['noticed'],
+    story: 'isolated from the other nodes',
     button: { text: 'Isolate', title: 'Blocks all traffic to and from other nodes' },
   },
   'one-way': {
-    scope: 'links', fault: cutOrSlow, places: ['run', 'app', 'testCluster', 'simulator'],
-    summary: 'isolate a node in one direction', repair: 'heal',
+    scope: 'links',
+    fault: cutOrSlow,
+    places: ['run', 'app', 'testCluster', 'simulator'],
+    summary: 'isolate a node in one direction',
+    repair: 'heal',
     holdMs: [800, 5000],
     draw: (random) => ({ direction: random.pick(['in', 'out'] as const) }),
     story: 'isolated from the other nodes in one direction',
   },
   split: {
-    scope: 'sides', places: ['command', 'run', 'app', 'testCluster'],
-    summary: 'cut groups of nodes off from each other', repair: 'heal',
+    scope: 'sides',
+    places: ['command', 'run', 'app', 'testCluster'],
+    summary: 'cut groups of nodes off from each other',
+    repair: 'heal',
     help: { section: 'Network', examples: ['1,2/3'] },
-    holdMs: [800, 5000], story: 'isolated from the other nodes',
+    holdMs: [800, 5000],
+    story: 'isolated from the other nodes',
   },
   slow: {
-    scope: 'links', fault: cutOrSlow, places: everywhere,
-    summary: 'delay or drop messages between nodes', repair: 'heal',
+    scope: 'links',
+    fault: cutOrSlow,
+    places: everywhere,
+    summary: 'delay or drop messages between nodes',
+    repair: 'heal',
     help: { section: 'Network', examples: ['2 --delay 200ms --loss 5%'], note },
     options: {
       delay: 'delay of each message, in each direction: 200ms, 1s',
@@ -156,41 +203,66 @@ const rows = {
     },
     needs: { delay: '200ms', loss: '5%' },
     holdMs: [1500, 4000],
-    draw: (random) => ({ delayMs: random.between(20, 400), loss: random.chance(0.5) ? random.between(1, 10) / 100 : 0 }),
-    roles: ['noticed', 'mild', 'delaying'], story: 'on a slow network',
+    draw: (random) => ({
+      delayMs: random.between(20, 400),
+      loss: random.chance(0.5) ? random.between(1, 10) / 100 : 0,
+    }),
+    roles: ['noticed', 'mild', 'delaying'],
+    story: 'on a slow network',
     button: { text: 'Slow down', title: 'Delays messages to other nodes by 300 ms', request: { delayMs: 300 } },
   },
   'disk-full': {
-    scope: 'node', fault: () => ({ kind: 'diskFull' }), places: everywhere,
-    summary: 'make writes fail as if the disk were full', repair: 'heal',
+    scope: 'node',
+    fault: () => ({ kind: 'diskFull' }),
+    places: everywhere,
+    summary: 'make writes fail as if the disk were full',
+    repair: 'heal',
     help: { section: 'Disks', examples: ['leader:orders/0'] },
-    holdMs: [1000, 4000], story: 'out of disk space',
+    holdMs: [1000, 4000],
+    story: 'out of disk space',
   },
   'disk-slow': {
-    scope: 'node', fault: ({ delayMs = 0 }) => ({ kind: 'diskSlow', delayMs }), places: everywhere,
-    summary: 'delay every disk write', repair: 'heal',
+    scope: 'node',
+    fault: ({ delayMs = 0 }) => ({ kind: 'diskSlow', delayMs }),
+    places: everywhere,
+    summary: 'delay every disk write',
+    repair: 'heal',
     help: { section: 'Disks', examples: ['2 --delay 50ms'] },
-    options: { delay: 'delay added to each write' }, defaults: { delay: '50ms' },
+    options: { delay: 'delay added to each write' },
+    defaults: { delay: '50ms' },
     holdMs: [1500, 4000],
     draw: (random) => ({ delayMs: random.between(20, 300) }),
-    roles: ['noticed', 'mild', 'delaying'], story: 'slowed down by its disk',
+    roles: ['noticed', 'mild', 'delaying'],
+    story: 'slowed down by its disk',
   },
   skew: {
-    scope: 'node', fault: ({ skewMs = 0 }) => ({ kind: 'skew', skewMs }), places: onRealNodes,
-    summary: 'change the wall clock of a node', repair: 'heal',
+    scope: 'node',
+    fault: ({ skewMs = 0 }) => ({ kind: 'skew', skewMs }),
+    places: onRealNodes,
+    summary: 'change the wall clock of a node',
+    repair: 'heal',
     help: { section: 'Processes', examples: ['2 +30s', '2 -30s'] },
-    options: { by: 'how far ahead (+30s) or behind (-30s); 0 resets the clock' }, needs: { by: '+30s' },
+    options: { by: 'how far ahead (+30s) or behind (-30s); 0 resets the clock' },
+    needs: { by: '+30s' },
     holdMs: [1500, 4000],
     draw: (random) => ({ skewMs: random.pick([-1, 1] as const) * random.between(1, 600) * 1000 }),
-    roles: ['mild'], story: 'running with a wrong clock',
+    roles: ['mild'],
+    story: 'running with a wrong clock',
   },
   'kill-all': {
-    scope: 'allProcesses', places: ['run', 'app', 'testCluster'],
-    summary: 'kill all nodes at once', repair: 'start', holdMs: [0, 800], story: 'killed',
+    scope: 'allProcesses',
+    places: ['run', 'app', 'testCluster'],
+    summary: 'kill all nodes at once',
+    repair: 'start',
+    holdMs: [0, 800],
+    story: 'killed',
   },
   link: {
-    scope: 'link', fault: cutOrSlow, places: everywhere,
-    summary: 'cut, delay or degrade the link between two nodes', repair: 'heal',
+    scope: 'link',
+    fault: cutOrSlow,
+    places: everywhere,
+    summary: 'cut, delay or degrade the link between two nodes',
+    repair: 'heal',
     help: { section: 'Network', examples: ['2 3', '2 3 --loss 30%', 'controller 2 --one-way'], note },
     options: {
       delay: 'delay each message, in each direction, instead of cutting the link: 200ms, 1s',
@@ -205,26 +277,37 @@ const rows = {
     story: 'connected by a bad link',
   },
   'cpu-slow': {
-    scope: 'node', fault: ({ delayMs = 0 }) => ({ kind: 'cpuSlow', delayMs }),
+    scope: 'node',
+    fault: ({ delayMs = 0 }) => ({ kind: 'cpuSlow', delayMs }),
     // The nodes of a test cluster share their event loop with each other and with the test.
     places: everywhere.filter((place) => place !== 'testCluster'),
-    summary: 'let nodes run for only a share of the time', repair: 'heal',
+    summary: 'let nodes run for only a share of the time',
+    repair: 'heal',
     help: { section: 'Processes', examples: ['2 --share 15%'], note },
-    options: { share: 'percentage of the time in which the node runs' }, defaults: { share: '15%' },
+    options: { share: 'percentage of the time in which the node runs' },
+    defaults: { share: '15%' },
     holdMs: [4000, 7000],
     draw: (random) => ({ delayMs: random.between(400, 900) }),
     story: 'short of CPU time',
   },
-  wipe: { ...ofDirectory, summary: 'delete all data on nodes', help: { section: 'Disks', examples: ['3'] }, story: 'wiped' },
+  wipe: {
+    ...ofDirectory,
+    summary: 'delete all data on nodes',
+    help: { section: 'Disks', examples: ['3'] },
+    story: 'wiped',
+  },
   rollback: {
-    ...ofDirectory, summary: 'restore nodes from their backups',
+    ...ofDirectory,
+    summary: 'restore nodes from their backups',
     help: { section: 'Disks', examples: ['3'], note: 'Create the backup first with "samsa chaos backup".' },
     story: 'rolled back',
   },
   // Test clusters have `clientFault()`, and `chaos app` injects client faults at crash points.
   clients: {
-    scope: 'clients', places: ['command'],
-    summary: 'make brokers slow, silent or failing for clients', repair: 'heal',
+    scope: 'clients',
+    places: ['command'],
+    summary: 'make brokers slow, silent or failing for clients',
+    repair: 'heal',
     help: {
       section: 'Clients and histories',
       examples: [
@@ -234,7 +317,8 @@ const rows = {
         'error --api Produce --error NOT_ENOUGH_REPLICAS --share 10%',
       ],
     },
-    holdMs: [0, 0], story: 'failing for clients',
+    holdMs: [0, 0],
+    story: 'failing for clients',
   },
 } as const satisfies Readonly<Record<string, FaultRow>>
 
@@ -253,7 +337,9 @@ export function isFaultKind(word: string): word is FaultKind {
 
 /** Returns the faults that work in all of these places. */
 export function faultsIn(...places: readonly FaultPlace[]): readonly FaultKind[] {
-  return Object.keys(rows).filter(isFaultKind).filter((kind) => places.every((place) => faultTable[kind].places.includes(place)))
+  return Object.keys(rows)
+    .filter(isFaultKind)
+    .filter((kind) => places.every((place) => faultTable[kind].places.includes(place)))
 }
 
 /** Returns the names of a fault's options. */
@@ -264,7 +350,13 @@ export function optionsOfFault(kind: FaultKind): readonly FaultOption[] {
 /** A fault that running nodes apply themselves. `direction` is relative to `node`. */
 export type Injection =
   | { readonly scope: 'node'; readonly node: NodeId; readonly fault: OwnFault }
-  | { readonly scope: 'links'; readonly node: NodeId; readonly peer: NodeId | 'all'; readonly fault: LinkFault; readonly direction: FaultDirection }
+  | {
+      readonly scope: 'links'
+      readonly node: NodeId
+      readonly peer: NodeId | 'all'
+      readonly fault: LinkFault
+      readonly direction: FaultDirection
+    }
   | { readonly scope: 'sides'; readonly groups: readonly (readonly NodeId[])[] }
 
 /** Returns the injection of a fault into a node, or into its link to `peer`. */

@@ -17,7 +17,13 @@ const faultNames: Readonly<Record<Fault['kind'], string>> = {
 
 /** Formats faults as in "isolated, slow disk". */
 export function faultText(faults: readonly Fault[]): string {
-  return [...new Set(faults.map((fault) => ('peers' in fault && fault.peers !== 'all' ? `${fault.kind} link` : faultNames[fault.kind])))].join(', ')
+  return [
+    ...new Set(
+      faults.map((fault) =>
+        'peers' in fault && fault.peers !== 'all' ? `${fault.kind} link` : faultNames[fault.kind],
+      ),
+    ),
+  ].join(', ')
 }
 
 /** Describes a fault in a few words. */
@@ -96,4 +102,3 @@ function cpuText(pauseMs: number): string {
 function skewText(skewMs: number): string {
   return `${duration(Math.abs(skewMs))} ${skewMs < 0 ? 'behind' : 'ahead'}`
 }
-

@@ -23,11 +23,28 @@ export function problemsOf(
   { leader, replicas, isr, adding }: PartitionReplicas,
   minInsyncReplicas: number,
 ): PartitionProblems {
-  const expected = replicas.filter((id) => !adding.includes(id))
+  const expected = adding.length === 0 ? replicas : replicas.filter((id) => !adding.includes(id))
   return {
     offline: leader < 0,
     // If there are fewer replicas than min.insync.replicas, all of them must be in sync.
     underMinIsr: isr.length < Math.min(minInsyncReplicas, expected.length),
-    underReplicated: expected.some((id) => !isr.includes(id)),
+    underReplicated: isr.length < replicas.length && expected.some((id) => !isr.includes(id)),
   }
+}
+
+/** The number of partitions, and the number that has each problem. */
+export type ProblemCounts = Readonly<Record<'partitions' | keyof PartitionProblems, number>>
+
+/** Counts partitions by their problems. */
+export function countProblems(
+  partitions: readonly (PartitionReplicas & { readonly minInsyncReplicas: number })[],
+): ProblemCounts {
+  const counts = { partitions: partitions.length, underReplicated: 0, underMinIsr: 0, offline: 0 }
+  for (const partition of partitions) {
+    const { underReplicated, underMinIsr, offline } = problemsOf(partition, partition.minInsyncReplicas)
+    if (underReplicated) counts.underReplicated++
+    if (underMinIsr) counts.underMinIsr++
+    if (offline) counts.offline++
+  }
+  return counts
 }

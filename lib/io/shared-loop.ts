@@ -1,27 +1,27 @@
 /**
- * Slices the long computations of code that has no node's `Turns`, but may share its event loop: the HTTP server of a
- * node runs the client library.
+ * Gives the long computations of the client library a budget. The HTTP server of a node runs that library, and passes
+ * the node's own budget. All other clients with the same clock share one.
  */
-import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Clock } from '../common/deps.ts'
-import type { Millis } from '../common/ids.ts'
 import type { Steps } from '../common/steps.ts'
+import { Turns } from './turns.ts'
 
-/** The time that all callers together may use in one turn. */
-const sliceMs: Millis = 4
+interface LoopDeps {
+  readonly clock: Clock
+  readonly turns?: Turns
+}
 
-/** The end of the current turn's slice, or undefined before its first step. */
-let deadline: Millis | undefined
+const outsideNodes = new WeakMap<Clock, Turns>()
 
-/** Runs all steps, and continues in a later turn whenever the slice is used up. */
-export async function completeInSlices<T>(clock: Clock, steps: Steps<T>): Promise<T> {
-  for (;;) {
-    if (deadline === undefined) {
-      deadline = clock.monotonic() + sliceMs
-      setImmediate(() => (deadline = undefined))
-    }
-    const step = steps.next()
-    if (step.done === true) return step.value
-    if (clock.monotonic() > deadline) await nextTurn()
-  }
+/** Returns the budget of a client. */
+export function turnsOf({ clock, turns }: LoopDeps): Turns {
+  if (turns !== undefined) return turns
+  const shared = outsideNodes.get(clock) ?? new Turns(clock)
+  outsideNodes.set(clock, shared)
+  return shared
+}
+
+/** Runs all steps, and continues in a later turn whenever the budget is used up. */
+export async function completeInSlices<T>(deps: LoopDeps, steps: Steps<T>): Promise<T> {
+  return turnsOf(deps).complete('HTTP', steps)
 }

@@ -87,6 +87,13 @@ export class Turns {
     return this.clock.monotonic() - this.#began < sliceMs
   }
 
+  /** The opposite of `mayRun` for an async job, whose slice continues across its awaits. The job then awaits `next`. */
+  mustYield(kind: string): boolean {
+    if (!this.mayRun(kind)) return true
+    this.includeCallbacks()
+    return false
+  }
+
   /** Begins a slice for work that never waits, so that it uses up the budget, and is named if it takes long. */
   measure(kind: string, remote?: string): void {
     if (this.#kind === undefined) this.mayRun(kind, remote, Infinity)

@@ -3,7 +3,6 @@
  * checkpoint. Logs are saved in steps of limited size, so that thousands of logs do not block the event loop.
  */
 import { markReached } from '../../lib/common/mark.ts'
-import { nextTurn } from '../deferred.ts'
 import { checkpointLog, type LogCheckpoint, logsPerWrite } from './log-checkpoint.ts'
 import { ProducerSnapshots } from '../index/producer-snapshots.ts'
 import type { Position } from '../journal/entry.ts'
@@ -14,6 +13,7 @@ import type { StoreLimits } from '../limits.ts'
 import type { Deleter } from './deleter.ts'
 import type { LogState } from '../log/log-state.ts'
 import type { StoredLog } from '../log/stored-log.ts'
+import type { Turns } from '../../lib/io/turns.ts'
 
 /** The store components that a checkpoint uses. */
 export interface CheckpointerParts {
@@ -21,6 +21,7 @@ export interface CheckpointerParts {
   readonly writer: IndexWriter
   readonly deleter: Deleter
   readonly limits: StoreLimits
+  readonly turns: Turns
   /** See `LogStore.flush`. */
   sync(): Promise<void>
   /** Returns the fields of the manifest that every step saves. */
@@ -35,8 +36,6 @@ export interface Checkpointed {
 
 /** The size at which a checkpoint step stops adding logs. */
 const stepBytes = 96 << 10
-/** The size of the writes that are encoded in one turn of the event loop, which takes about 5 ms. */
-const sliceBytes = 24 << 10
 
 /** The logs that one commit saves. */
 interface Step {
@@ -104,26 +103,25 @@ export class Checkpointer {
    * within one checkpoint step would delay requests.
    */
   async #packProducers(state: LogState): Promise<void> {
-    const { writer, limits } = this.#parts
+    const { writer, limits, turns } = this.#parts
     if (!state.producersChanged || state.dropped || formatOf(writer.manifest) === 3) return
     state.snapshots ??= new ProducerSnapshots(state.number)
     const slices = state.snapshots.packAhead(state.producers, limits.chunkProducers)
-    while (slices.next().done !== true) await nextTurn()
+    while (slices.next().done !== true) if (turns.mustYield('checkpoint')) await turns.next('checkpoint')
   }
 
   /** Adds the current state of a log to a step. The encoding may take several turns of the event loop. */
   async #add(step: Step, state: LogState): Promise<void> {
-    const { queue, writer, limits } = this.#parts
+    const { queue, writer, limits, turns } = this.#parts
     // A rollback may have requeued the markers of deleted logs at lower positions.
     state.applied = Math.min(state.applied, queue.end - 1)
     const checkpoint = checkpointLog(state, formatOf(writer.manifest), limits.chunkProducers)
     step.checkpoints.push(checkpoint)
     step.stored.add(queue.stored())
     for (const write of checkpoint.operations) {
-      const slice = Math.floor(step.bytes / sliceBytes)
       step.operations.push(write)
       step.bytes += write.key.length + (write.type === 'put' ? write.value.length : 0)
-      if (step.bytes >= (slice + 1) * sliceBytes) await nextTurn()
+      if (turns.mustYield('checkpoint')) await turns.next('checkpoint')
     }
   }
 

@@ -2,7 +2,6 @@
 import type { Offset, TopicId } from '../../lib/common/ids.ts'
 import { markReached } from '../../lib/common/mark.ts'
 import { forEachLimited, Semaphore } from '../../lib/io/concurrency.ts'
-import { nextTurn } from '../deferred.ts'
 import type { PageStore } from '../index/page-store.ts'
 import { storageError } from '../leveldb/database.ts'
 import type { StoreLimits } from '../limits.ts'
@@ -13,6 +12,7 @@ import { type CopyPlan, CopyPlanner, type DrainGoal } from './copy-plan.ts'
 import type { SpaceBudget } from './space-budget.ts'
 import { batchesPerRead, FileCopy } from './file-copy.ts'
 import { concurrentSyncs, type SegmentFolder } from '../segment-files/segment-folder.ts'
+import type { Turns } from '../../lib/io/turns.ts'
 
 /** The store components that a pass uses. */
 export interface PassParts {
@@ -20,6 +20,7 @@ export interface PassParts {
   readonly batches: StoredBatches
   readonly pages: PageStore
   readonly limits: StoreLimits
+  readonly turns: Turns
   /** Measures the disk space that the next step may use. */
   budget(): Promise<SpaceBudget>
   /** Whether the pass must end, because the store is closing or cannot write. */
@@ -29,8 +30,6 @@ export interface PassParts {
 }
 
 const maxLogsPerStep = 128
-/** The number of copies that are planned or applied in one turn of the event loop. */
-const copiesPerTurn = 32
 /**
  * The number of files that are written at a time. Each disk call waits for a turn of the event loop, so on a busy node
  * the drain would fall behind if it only wrote the files that it is about to flush.
@@ -61,7 +60,7 @@ export class DrainPass {
 
   /** Performs one step, and returns the number of batches that it has moved. */
   async step(): Promise<number> {
-    const { segments, batches, limits } = this.#parts
+    const { segments, batches, limits, turns } = this.#parts
     const plans = await this.#planStep()
     const unapplied = new Set<FileCopy>()
     const flushed: FileCopy[] = []
@@ -74,8 +73,8 @@ export class DrainPass {
         if (await this.#write(copy)) flushed.push(copy)
       })
       await segments.syncNames(flushed.flatMap(({ file, startBytes }) => (startBytes === 0 ? file : [])))
-      for (const [i, copy] of flushed.entries()) {
-        if (i % copiesPerTurn === copiesPerTurn - 1) await nextTurn()
+      for (const copy of flushed) {
+        if (turns.mustYield('drain')) await turns.next('drain')
         if (copy.isVoid) continue
         markReached('the drain has copied batches')
         copy.apply()
@@ -91,13 +90,13 @@ export class DrainPass {
   }
 
   async #planStep(): Promise<readonly CopyPlan[]> {
-    const { segments, limits } = this.#parts
+    const { segments, limits, turns } = this.#parts
     const plans: CopyPlan[] = []
     const budget = await this.#parts.budget()
     let [bytes, batches, logs] = [0, 0, 0]
     for (const [log, cursor] of this.#cursors) {
       if (bytes >= limits.copyBytes || batches >= 2 * batchesPerRead || logs++ >= maxLogsPerStep) break
-      if (logs % copiesPerTurn === 0) await nextTurn()
+      if (turns.mustYield('drain')) await turns.next('drain')
       if (cursor === 0) await log.trim()
       const plan = await this.#planner.plan(log, cursor)
       if (plan === undefined || plan.generation !== log.generation) {

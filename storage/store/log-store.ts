@@ -34,6 +34,7 @@ import { Maintenance } from './maintenance.ts'
 import { type LogHost, StoredLog, writeCreateMarker } from '../log/stored-log.ts'
 import { TailCache } from '../log/tail-cache.ts'
 import { verifyLog } from '../log/verification.ts'
+import type { Turns } from '../../lib/io/turns.ts'
 
 /** The components and options of the log store. */
 export interface LogStoreParts {
@@ -44,6 +45,7 @@ export interface LogStoreParts {
   readonly pages: PageStore
   readonly reserve: SpaceReserve
   readonly limits: StoreLimits
+  readonly turns: Turns
   readonly index: ReopenableDatabase
   readonly writer: IndexWriter
   readonly clock: Clock

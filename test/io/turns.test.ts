@@ -144,3 +144,17 @@ t.test('serial jobs never overlap, urgent ones go first, and a failed job does n
     [1],
   )
 })
+
+t.test('async background jobs share one budget, which includes their work after an await', async (t) => {
+  const loop = new Loop()
+  for (const kind of range(30).map(String))
+    void (async () => {
+      await turn()
+      for (const id of range(20)) {
+        if (loop.turns.mustYield(kind)) await loop.turns.next(kind)
+        await Promise.resolve()
+        loop.work(id, 1)
+      }
+    })()
+  t.ok((await loop.longestTurnUntil(600)) <= 20)
+})

@@ -29,12 +29,11 @@ export async function injectIntoAll(cluster: Cluster, faults: readonly Fault[]):
   await Promise.all(brokers.map(async ({ id }) => commandFaults(await cluster.broker(id), { faults })))
 }
 
-/** Returns the active faults of a node, which must run with chaos.enabled. Throws ResponseError and ClientError. */
-export async function describeFaults(cluster: Cluster, nodeId: NodeId): Promise<readonly Fault[]> {
-  return commandFaults(await cluster.broker(nodeId), {})
-}
-
-async function commandFaults(connection: Connection, { heal, faults = [] }: FaultCommand): Promise<readonly Fault[]> {
+/** Like `injectFaults`, for an open connection. */
+export async function commandFaults(
+  connection: Connection,
+  { heal, faults = [] }: FaultCommand,
+): Promise<readonly Fault[]> {
   const healPeers = heal === undefined || heal === 'all' ? null : [...heal]
   // Apache Kafka does not support this API and closes the connection.
   const response = await connection.request(

@@ -262,7 +262,7 @@ export async function partitionBounds(
   timeoutMs: Millis,
   isolation: Isolation = 'readUncommitted',
 ): Promise<readonly PartitionBounds[]> {
-  const { clock } = cluster.deps
+  const { deps } = cluster
   const byLeader = new Map<NodeId, NamedPartition[]>()
   const names = [...new Set(partitions.map(({ topic }) => topic))]
   const { topics } = names.length === 0 ? { topics: [] } : await cluster.retry(timeoutMs, () => cluster.metadata(names))
@@ -290,14 +290,14 @@ export async function partitionBounds(
     )
     const offsets = new Map<string, Offset>()
     await completeInSlices(
-      clock,
+      deps,
       forEachStep(answers.flat(), (result) => offsets.set(partitionKey(result), result.offset)),
     )
     return offsets
   }
   const [starts, ends] = await Promise.all([listAll(earliestTimestamp), listAll(latestTimestamp)])
   return completeInSlices(
-    clock,
+    deps,
     mapSteps(partitions, ({ topic, partition }) => {
       const key = partitionKey({ topic, partition })
       return { topic, partition, start: starts.get(key) ?? null, end: ends.get(key) ?? null }

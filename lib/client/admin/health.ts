@@ -8,7 +8,6 @@ import { describeHealth } from '../../protocol/schemas/10011-describe-health.ts'
 import { Cluster } from '../cluster.ts'
 import type { Connection } from '../connection.ts'
 import { withTimeLimit } from '../time-limit.ts'
-import { describeCluster } from './topics.ts'
 
 /** A broker to query. */
 export interface QueriedBroker extends Address {
@@ -39,14 +38,32 @@ export async function collectHealth(
   return reports.flat()
 }
 
-/** Returns the slow nodes and links of a cluster, or none if the cluster cannot be described. */
-export async function describeSlowness(cluster: Cluster): Promise<readonly Problem[]> {
-  const { brokers } = await describeCluster(cluster, reportTimeoutMs).catch(() => ({ brokers: [] }))
-  const fenced = brokers.filter((broker) => broker.fenced).map(({ id }) => id)
-  return slowProblems(await collectHealth(cluster, brokers, reportTimeoutMs), fenced)
+/** Returns the slow nodes and the bad links that have not recovered, among the brokers that report verdicts. */
+export async function describeSlowness(
+  cluster: Cluster,
+  brokers: readonly QueriedBroker[],
+): Promise<readonly Problem[]> {
+  const reports = await collectHealth(cluster, brokers, reportTimeoutMs)
+  return slowProblems(
+    brokers.flatMap((broker) =>
+      reports
+        .filter(({ nodeId }) => nodeId === broker.id)
+        .map((verdicts) => ({ ...broker, verdicts: withoutProbations(verdicts) })),
+    ),
+  )
 }
 
-async function reportOf(connection: Connection, timeoutMs: Millis): Promise<BrokerHealth | undefined> {
+/** A broker on probation has recovered once it has been on time for this long. */
+const recoveredMs: Millis = 3000
+
+function withoutProbations({ own, peers, ...report }: BrokerHealth): BrokerHealth {
+  const current = <T extends Verdict>(verdict: T): T =>
+    verdict.lateAgoMs < recoveredMs ? verdict : { ...verdict, standing: 'good' }
+  return { ...report, own: { disk: current(own.disk), eventLoop: current(own.eventLoop) }, peers: peers.map(current) }
+}
+
+/** Returns the verdicts of one broker, or undefined if it rejects the request. Throws ClientError. */
+export async function reportOf(connection: Connection, timeoutMs: Millis): Promise<BrokerHealth | undefined> {
   const { errorCode, nodeId, own, peers, costs } = await connection.request(
     describeHealth,
     {},

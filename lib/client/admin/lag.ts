@@ -52,7 +52,7 @@ export async function groupLags(
   timeoutMs: Millis,
   ends = new ReadableEnds(cluster),
 ): Promise<readonly Outcome<GroupLag>[]> {
-  const { clock } = cluster.deps
+  const { deps } = cluster
   const many = await readManyGroups(cluster, groupIds)
   const states = await eachGroup(groupIds, async (groupId) => {
     const { group, committed } = many.get(groupId) ?? (await readGroup(cluster, groupId, timeoutMs))
@@ -60,16 +60,16 @@ export async function groupLags(
     return { group, committed, shared }
   })
   const groups = states.flatMap(({ result }) => result ?? [])
-  const all = await completeInSlices(clock, partitionsOf(groups))
+  const all = await completeInSlices(deps, partitionsOf(groups))
   const bounds = await partitionBounds(cluster, all, Math.min(timeoutMs, maxBoundsMs))
-  const boundsByKey = await completeInSlices(clock, byKey(bounds))
-  const unread = await completeInSlices(clock, unreadRanges(groups, boundsByKey))
+  const boundsByKey = await completeInSlices(deps, byKey(bounds))
+  const unread = await completeInSlices(deps, unreadRanges(groups, boundsByKey))
   const readable = await ends.find(unread, Math.min(timeoutMs, maxBoundsMs))
   const lags: Outcome<GroupLag>[] = []
   for (const { name, error, result } of states)
     lags.push(
       error === undefined
-        ? { name, result: await completeInSlices(clock, lagOf(result, boundsByKey, readable)) }
+        ? { name, result: await completeInSlices(deps, lagOf(result, boundsByKey, readable)) }
         : { name, error },
     )
   return lags

@@ -40,11 +40,12 @@ const maxSilenceMs: Millis = 2000
 const precisionMs: Millis = 50
 const pollMs: Millis = 100
 
-/** Polls the quorum description until every node has either been seen alive or been silent for too long. */
+/** Polls the quorum description until every node has been seen alive, is known to be down, or has been silent. */
 export async function quorumLiveness<Quorum extends QuorumProgress>(
   describe: () => Promise<Quorum>,
   required: RequiredFetch,
   clock: Clock,
+  knownDown: ReadonlySet<NodeId> = new Set(),
 ): Promise<QuorumLiveness<Quorum>> {
   let first = await describe()
   let quorum = first
@@ -61,7 +62,9 @@ export async function quorumLiveness<Quorum extends QuorumProgress>(
     const silentSince = leaderTime(quorum) - maxSilenceMs
     // A timestamp of -1 means that the node has not fetched from this leader yet, as is normal after an election.
     const isUndecided = (replica: FetchProgress): boolean =>
-      !live.includes(replica) && (replica.lastFetchTimestamp < 0 || replica.lastFetchTimestamp >= silentSince)
+      !live.includes(replica) &&
+      !knownDown.has(replica.id) &&
+      (replica.lastFetchTimestamp < 0 || replica.lastFetchTimestamp >= silentSince)
     if (!replicas.some(isUndecided) || clock.monotonic() >= deadline)
       return { quorum, liveNodes: new Set(live.map(({ id }) => id)) }
     await delay(clock, pollMs)

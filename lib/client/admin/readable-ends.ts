@@ -71,14 +71,14 @@ export class ReadableEnds {
     const now = clock.monotonic()
     for (const [key, { since }] of this.#cache) if (now - since > maxAgeMs) this.#cache.delete(key)
     const started = await completeInSlices(
-      clock,
+      this.#cluster.deps,
       mapSteps(ranges, (range) => this.#startSearch(range, now)),
     )
     const searches = started.filter((search) => search !== undefined)
     if (searches.length > 0) await this.#search(searches, now + timeoutMs)
     const ends = new Map<string, Offset>()
     await completeInSlices(
-      clock,
+      this.#cluster.deps,
       forEachStep(ranges, (range) => {
         const key = partitionKey(range)
         ends.set(key, this.#cache.get(key)?.readable ?? range.end)

@@ -1,5 +1,4 @@
 /** Reads offset ranges of partitions, either up to their current end or continuously. */
-import { setImmediate } from 'node:timers/promises'
 import type { Millis, Offset, Timestamp } from '../../common/ids.ts'
 import { baseOffset, nextOffset } from '../../common/record-batch.ts'
 import { parseTime } from '../../common/time-text.ts'
@@ -11,6 +10,7 @@ import { type NamedPartition, partitionKey } from '../topic-partition.ts'
 import { Fetcher } from './fetcher.ts'
 import { truncationText } from './consumer-options.ts'
 import { decodedBatch, type FetchedBatch, type RecordChunk } from './fetched-batches.ts'
+import { turnsOf } from '../../io/shared-loop.ts'
 
 /** Where to start in each partition; `last` counts readable records back from the end. */
 export type Start =
@@ -115,9 +115,6 @@ const retryTimeoutMs: Millis = 60_000
 const waitEachMs: Millis = 2
 const leastWaitMs: Millis = 500
 const mostWaitMs: Millis = 5000
-/** How long to run before yielding to the event loop. */
-const sliceMs: Millis = 10
-
 /**
  * Yields batches up to the end of each range, or indefinitely with `follow`, until `ended` is aborted. Use a dedicated
  * `Cluster`: brokers respond in order, so other fetches would wait behind these long polls.
@@ -145,8 +142,7 @@ export async function* readBatches(
   try {
     if (ended?.aborted === true) return
     consumer.assign(active.map(({ topic, partition, from }) => ({ topic, partition, offset: from })))
-    const { clock } = cluster.deps
-    let pausedAt = clock.monotonic()
+    const turns = turnsOf(cluster.deps)
     while (ends.size > 0) {
       const batch = await consumer.nextBatch()
       if (batch === undefined) return
@@ -157,9 +153,7 @@ export async function* readBatches(
         ends.delete(partitionKey(batch))
         consumer.unassign(batch.topic, batch.partition)
       }
-      if (clock.monotonic() - pausedAt < sliceMs) continue
-      await setImmediate()
-      pausedAt = clock.monotonic()
+      if (turns.mustYield('reading records')) await turns.next('reading records')
     }
   } finally {
     ended?.removeEventListener('abort', close)

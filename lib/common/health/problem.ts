@@ -1,31 +1,26 @@
 /** A problem of a cluster, as the health model reports it. */
 import type { NodeId } from '../ids.ts'
+import type { PartitionProblems } from '../partition-problems.ts'
+import type { nodeConditions, ProblemText } from './node-conditions.ts'
 
 /** A problem. */
-export interface Problem {
+export interface Problem extends ProblemText {
   readonly kind:
+    | keyof typeof nodeConditions
+    | keyof PartitionProblems
     | 'noController'
-    | 'fork'
     | 'fenced'
-    | 'unresponsive'
-    | 'diskFull'
-    | 'missingFiles'
     | 'slowNode'
     | 'badLink'
-    | 'offline'
-    | 'underMinIsr'
-    | 'underReplicated'
+    | 'injectedFault'
+    | 'unobserved'
   /** The node, or both ends of the link. It is empty for a problem of the whole cluster. */
   readonly nodes: readonly NodeId[]
-  /** A phrase of a few words. */
-  readonly summary: string
-  /** Full sentences with the subject, the evidence and the cost. */
-  readonly message: string
 }
 
-/** Whether some partitions or the metadata cannot be written at all. */
+/** Whether some partitions or the metadata reject writes. */
 export function isOutage({ kind }: Problem): boolean {
-  return kind === 'noController' || kind === 'offline'
+  return kind === 'noController' || kind === 'offline' || kind === 'underMinIsr'
 }
 
 /** Whether the problem is a verdict about a slow node or link. */

@@ -1,59 +1,33 @@
-/**
- * The health model: derives the problems of a cluster from its metadata and the reports of its brokers. It runs in the
- * caller, because health is needed most when there is no controller.
- */
-import { nodeNames } from '../enumeration.ts'
-import type { NodeId } from '../ids.ts'
+/** Derives the problems of a cluster from its observations. */
+import { describeFault, faultText } from '../fault-text.ts'
+import { countProblems } from '../partition-problems.ts'
 import { plural } from '../quantities.ts'
+import type { HealthFacts, NodeFacts } from './facts.ts'
+import { nodeConditions } from './node-conditions.ts'
 import type { Problem } from './problem.ts'
-import type { BrokerHealth } from './reports.ts'
 import { slowProblems } from './slow-problems.ts'
 
-/** The observations from which health is derived. A caller omits the ones that it does not have. */
-export interface HealthFacts {
-  /** The reason why there is no active controller, if there is none. */
-  readonly noController?: string | undefined
-  readonly fenced: readonly NodeId[]
-  /** The nodes that are not fetching the metadata log, or are behind. */
-  readonly unresponsive?: readonly NodeId[]
-  readonly forks?: readonly { readonly nodeId: NodeId; readonly message: string }[]
-  readonly fullDisks?: readonly NodeId[]
-  readonly stores?: readonly MissingFiles[]
-  readonly partitions?: Readonly<Record<PartitionCondition, number>> | null | undefined
-  /** The reports of the brokers that have responded. */
-  readonly reports: readonly BrokerHealth[]
-}
-
-interface MissingFiles {
-  readonly broker: NodeId
-  readonly missingFiles: number
-  readonly firstMissingFile: string | null
-}
-
-type PartitionCondition = 'offline' | 'underMinIsr' | 'underReplicated'
+const conditionKinds = Object.keys(nodeConditions) as readonly (keyof typeof nodeConditions)[]
 
 /** Returns the problems. Causes come before their effects on partitions. */
 export function healthProblems(facts: HealthFacts): readonly Problem[] {
-  const { noController, fenced, unresponsive = [], forks = [], fullDisks = [], stores = [], reports } = facts
-  const isUnforked = (id: NodeId): boolean => !forks.some(({ nodeId }) => nodeId === id)
-  const problems: Problem[] = []
-  const add = (kind: Problem['kind'], nodes: readonly NodeId[], summary: string, message: string): void =>
-    void problems.push({ kind, nodes, summary, message })
-  if (noController !== undefined)
-    add('noController', [], 'No active controller is responding', noControllerText(noController))
-  for (const { nodeId, message } of forks) add('fork', [nodeId], `Node ${nodeId} stays out of the cluster`, message)
-  for (const id of fenced.filter(isUnforked)) {
-    const message = `Broker ${id} is fenced: it is down, or cannot reach the active controller.`
-    add('fenced', [id], `Node ${id} is ${reports.some(({ nodeId }) => nodeId === id) ? 'fenced' : 'down'}`, message)
-  }
-  for (const id of unresponsive.filter(isUnforked)) {
-    const message = `Node ${id} is down, or has not caught up with the metadata log.`
-    add('unresponsive', [id], `Node ${id} is unresponsive`, message)
-  }
-  for (const id of fullDisks) add('diskFull', [id], `The disk of node ${id} is full`, describeFullDisks([id], []) ?? '')
-  for (const store of stores.filter(({ missingFiles }) => missingFiles > 0))
-    add('missingFiles', [store.broker], `Node ${store.broker} has missing files`, missingFilesText(store))
-  return [...problems, ...slowProblems(reports, fenced), ...partitionProblems(facts)]
+  const conditions = conditionKinds.flatMap((kind) =>
+    facts.nodes.flatMap((node) => {
+      const text = nodeConditions[kind].find(node, facts)
+      return text === false ? [] : { kind, nodes: [node.id], ...text }
+    }),
+  )
+  const explained = conditions.flatMap(({ kind, nodes }) => (nodeConditions[kind].explainsSymptoms ? nodes : []))
+  const others = facts.nodes.filter(({ id }) => !explained.includes(id))
+  const slow = slowProblems(others)
+  return [
+    ...controllerProblems(facts),
+    ...conditions,
+    ...others.flatMap((node) => symptomOf(node, slow, facts) ?? []),
+    ...slow,
+    ...facts.nodes.flatMap(injectedFaults),
+    ...partitionProblems(facts),
+  ]
 }
 
 /** Formats the warning for a cluster without an active controller. */
@@ -61,29 +35,56 @@ export function noControllerText(reason: string): string {
   return `There is no active controller: ${reason}.`
 }
 
-/** Describes the full disks of some nodes, of which those in `down` are not running. */
-export function describeFullDisks(ids: readonly NodeId[], down: readonly NodeId[]): string | undefined {
-  if (ids.length === 0) return undefined
-  const next = down.some((id) => ids.includes(id))
-    ? 'Free some space before you restart it'
-    : `Free some space, and ${ids.length === 1 ? 'the node' : 'the nodes'} will resume`
-  return `The disk of ${nodeNames(ids)} is full. ${next}.`
+function problem(kind: Problem['kind'], nodes: Problem['nodes'], summary: string, detail: string): Problem {
+  return { kind, nodes, summary, message: `${summary}: ${detail.replace(/\.$/, '')}.`, command: null }
 }
 
-function missingFilesText({ broker, missingFiles, firstMissingFile }: MissingFiles): string {
-  return `Node ${broker} has ${plural(missingFiles, 'segment file that is', 'segment files that are')} missing or too short, such as segments/${firstMissingFile ?? ''}. Put the files back and restart the node, before you delete any records.`
+function controllerProblems({ controller }: HealthFacts): readonly Problem[] {
+  if (controller.kind === 'active') return []
+  if (controller.kind === 'none')
+    return [problem('noController', [], 'There is no active controller', controller.reason)]
+  return [problem('unobserved', [], 'The state of the quorum is unknown', controller.reason)]
 }
 
-function partitionProblems({ partitions }: HealthFacts): readonly Problem[] {
+/** Returns the trouble of a node that no condition explains. */
+function symptomOf(node: NodeFacts, slow: readonly Problem[], { controller }: HealthFacts): Problem | undefined {
+  const { id, fenced, isFollowing, contact, gap } = node
+  if (fenced === true && controller.kind !== 'none')
+    return problem(
+      'fenced',
+      [id],
+      `Node ${id} is fenced`,
+      'it is running, but has no session with the active controller',
+    )
+  if (isFollowing === false && !slow.some(({ nodes }) => nodes.includes(id)))
+    return problem('unresponsive', [id], `Node ${id} is behind`, 'it has not caught up with the metadata log')
+  const reason = contact === 'notAsked' && isFollowing === null ? 'only an active controller can observe it' : gap
+  return reason === null ? undefined : problem('unobserved', [id], `The state of node ${id} is unknown`, reason)
+}
+
+function injectedFaults({ id, faults }: NodeFacts): readonly Problem[] {
+  const active = faults?.filter((fault) => fault.kind !== 'skew' || fault.skewMs !== 0) ?? []
+  if (active.length === 0) return []
+  const summary = `Node ${id} has a fault: ${faultText(active)}`
+  const message = `Node ${id} has faults injected by "samsa chaos": ${active.map(describeFault).join('; ')}.`
+  return [{ kind: 'injectedFault', nodes: [id], summary, message, command: 'samsa chaos heal' }]
+}
+
+function partitionProblems({ controller, partitions }: HealthFacts): readonly Problem[] {
+  // Without a controller, the metadata does not follow failures, so its counts would be too low.
+  if (controller.kind === 'none') return []
+  if (partitions === null)
+    return [problem('unobserved', [], 'The state of the partitions is unknown', 'no broker has described them')]
+  const counts = countProblems(partitions)
   const states = [
     ['offline', 'offline'],
     ['underMinIsr', 'below "min.insync.replicas"'],
     ['underReplicated', 'under-replicated'],
   ] as const
   return states.flatMap(([kind, state]) => {
-    const count = partitions?.[kind] ?? 0
+    const count = counts[kind]
     const phrase = `${plural(count, 'partition is', 'partitions are')} ${state}`
     const summary = kind === 'offline' ? plural(count, 'partition has no leader', 'partitions have no leader') : phrase
-    return count === 0 ? [] : { kind, nodes: [], summary, message: `${phrase}.` }
+    return count === 0 ? [] : { kind, nodes: [], summary, message: `${phrase}.`, command: null }
   })
 }

@@ -4,6 +4,7 @@ import type { Millis, NodeId } from '../ids.ts'
 import { duration, plural } from '../quantities.ts'
 import type { Problem } from './problem.ts'
 import type { BrokerHealth, PeerCost, Verdict } from './reports.ts'
+import type { NodeFacts } from './facts.ts'
 
 /** A broker's slow verdict about a peer. */
 interface Complaint extends Verdict {
@@ -14,12 +15,18 @@ interface Complaint extends Verdict {
 /** A slow node or link that has been on time for this long is described as recovering. */
 const recoveringMs: Millis = 2000
 
-/** Names a node if it reports itself, or if several of its links are slow. Otherwise, names the link. */
-export function slowProblems(reports: readonly BrokerHealth[], fenced: readonly NodeId[]): readonly Problem[] {
+/**
+ * Names a node if it reports itself, or if several of its links are slow. Otherwise, names the link. `responding` must
+ * omit the nodes that are down, because complaints about them say nothing about their links.
+ */
+export function slowProblems(responding: readonly Pick<NodeFacts, 'id' | 'fenced' | 'verdicts'>[]): readonly Problem[] {
+  // A fenced broker may still count the partitions that it no longer leads.
+  const reports = responding.flatMap(({ verdicts, fenced }) =>
+    verdicts === null ? [] : { ...verdicts, costs: fenced === true ? [] : verdicts.costs },
+  )
   const own = reports.flatMap((report) => ownProblem(report, reports) ?? [])
-  // The complaints about a broker that is down or has reported itself say nothing about its links.
   const isExplained = (id: NodeId): boolean =>
-    own.some(({ nodes }) => nodes.includes(id)) || (fenced.includes(id) && !reports.some(({ nodeId }) => nodeId === id))
+    own.some(({ nodes }) => nodes.includes(id)) || !responding.some((node) => node.id === id)
   const complaints = reports
     .flatMap(({ nodeId: from, peers }) => peers.map((peer): Complaint => ({ ...peer, from })))
     .filter(({ standing, from, nodeId }) => standing === 'slow' && !isExplained(from) && !isExplained(nodeId))
@@ -36,13 +43,19 @@ export function slowProblems(reports: readonly BrokerHealth[], fenced: readonly 
     if (partners.length > 1) {
       const message = `Node ${id} is slow, or has bad links to ${nodeNames(partners)}: ${evidence('responses', verdicts)}`
       const cost = costText(costsOf(reports, id), `node ${id}`)
-      return { kind: 'slowNode', nodes: [id], summary: `Node ${id} is slow or cut off`, message: `${message}${cost}` }
+      return {
+        kind: 'slowNode',
+        nodes: [id],
+        summary: `Node ${id} is slow or cut off`,
+        message: `${message}${cost}`,
+        command: null,
+      }
     }
     if (partner < id || partnersOf(partner).length > 1) return []
     const summary = `The link between nodes ${id} and ${partner} is slow or broken`
     const costs = [...costsOf(reports, id, partner), ...costsOf(reports, partner, id)]
     const message = `${summary}: ${evidence('responses', verdicts)}${costText(costs, 'that link')}`
-    return { kind: 'badLink', nodes: [id, partner], summary, message }
+    return { kind: 'badLink', nodes: [id, partner], summary, message, command: null }
   })
   return [...own, ...others]
 }
@@ -55,7 +68,7 @@ function ownProblem({ nodeId, own }: BrokerHealth, reports: readonly BrokerHealt
   if (cause === false) return undefined
   const summary = `Node ${nodeId} is slow`
   const message = `${summary}: ${cause}${costText(costsOf(reports, nodeId), `node ${nodeId}`)}`
-  return { kind: 'slowNode', nodes: [nodeId], summary, message }
+  return { kind: 'slowNode', nodes: [nodeId], summary, message, command: null }
 }
 
 function evidence(what: string, verdicts: readonly Verdict[]): string {

@@ -46,4 +46,6 @@ export interface WarningFacts {
   readonly disks: readonly DiskTrend[]
   /** Lower bounds for the time for which nodes have been down. A node may be listed once for each observer. */
   readonly absences: readonly { readonly nodeId: NodeId; readonly absentMs: Millis }[]
+  /** The command that brings an absent node back, if it belongs to a local cluster. */
+  readonly revivals: ReadonlyMap<NodeId, string | null>
 }

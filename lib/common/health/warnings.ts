@@ -48,7 +48,8 @@ function diskWarning({ nodeId, freeBytes, observedMs, growthBytes, topics }: Dis
   ]
 }
 
-function absenceWarnings({ absences, partitions }: WarningFacts): readonly Warning[] {
+function absenceWarnings(facts: WarningFacts): readonly Warning[] {
+  const { absences, partitions, revivals } = facts
   const longest = new Map<NodeId, Millis>()
   for (const { nodeId, absentMs } of absences) longest.set(nodeId, Math.max(absentMs, longest.get(nodeId) ?? 0))
   return [...longest]
@@ -58,9 +59,22 @@ function absenceWarnings({ absences, partitions }: WarningFacts): readonly Warni
       const hosted = partitions.filter(({ replicas }) => replicas.includes(id)).length
       const summary = `Node ${id} has been down for at least ${duration(absentMs)}`
       const cost = hosted === 0 ? '' : `, and ${plural(hosted, 'partition lacks', 'partitions lack')} its replica`
-      const message = `${summary}${cost}. Start it, or remove it if it will not return.`
-      return { kind: 'longAbsence', nodes: [id], summary, message, command: `samsa cluster decommission ${id}` }
+      const obstacle = removalObstacle(id, facts)
+      const message = `${summary}${cost}. Start it${obstacle === undefined ? ', or remove it if it will not return' : `. ${obstacle}`}.`
+      const command =
+        revivals.get(id) ??
+        (obstacle === undefined ? `samsa cluster decommission ${id}` : 'samsa node start --config FILE')
+      return { kind: 'longAbsence', nodes: [id], summary, message, command }
     })
+}
+
+/** Returns the reason why `samsa cluster decommission` would reject an absent node, if there is one. */
+function removalObstacle(id: NodeId, { brokers, partitions }: WarningFacts): string | undefined {
+  const hosted = partitions.filter(({ replicas }) => replicas.includes(id))
+  if (hosted.some(({ leader }) => leader < 0)) return 'It cannot be removed while some of its partitions have no leader'
+  const targets = brokers.filter(({ fenced, isCordoned }) => !fenced && !isCordoned)
+  const canMove = hosted.every(({ replicas }) => targets.some((broker) => !replicas.includes(broker.id)))
+  return canMove ? undefined : 'To remove it instead, first add a broker that can take its replicas'
 }
 
 function leaderWarning({ brokers, partitions, inMaintenance }: WarningFacts): readonly Warning[] {

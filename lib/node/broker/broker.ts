@@ -216,7 +216,7 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
   for (const coordinator of coordinators) coordinator.start()
   const expiry = new ProducerExpiry(replicas, agingClock, options)
   const backups = new Backups({ replicas, groups, transactions, leadership: contact, logs, clock, turns: deps.turns })
-  const cleanupDeps = { partitions: replicas, backups, codecs, clock: agingClock, logger }
+  const cleanupDeps = { partitions: replicas, backups, codecs, clock: agingClock, logger, turns: deps.turns }
   const cleanup = options.cleanup && startCleanup(options.cleanup, cleanupDeps)
   return {
     ...requests,

@@ -132,10 +132,10 @@ async function bindPorts(options: NodeOptions, shutdown: ShutdownStack, ports: S
   const peers = await bindPeers(config, peerDeps, options.limits?.peers)
   ports.push(() => peers.stop())
   view.add({ endpoints: listeners?.endpoints ?? [] })
-  const http = await bindHttp(config, view, { clock, random, logger })
+  const http = await bindHttp(config, view, { clock, random, logger, turns })
   ports.push(() => http?.stop())
   await watchCertificates(config, view, shutdown, { clock, logger })
-  const registry = await bindHttp(config, view, { clock, random, logger }, 'samsa.schema.registry.listener')
+  const registry = await bindHttp(config, view, { clock, random, logger, turns }, 'samsa.schema.registry.listener')
   shutdown.push(() => registry?.stop())
   let hasFailed = false
   const fail = (error: Error): void => {
@@ -242,6 +242,7 @@ async function openNodeStore(context: NodeContext): Promise<Store> {
   return openStore({
     clock: runningClock,
     realClock: clock,
+    turns: context.turns,
     logger,
     onFailure: fail,
     // Write no segment files until the metadata is loaded, because their folders are named after the topics.

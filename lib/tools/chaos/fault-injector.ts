@@ -5,7 +5,13 @@
 import type { Millis, NodeId } from '../../common/ids.ts'
 import type { Clock } from '../../common/deps.ts'
 import type { FaultEvent, HealedEvent } from './core/events.ts'
-import { describeNumbers, type FaultShape, type FaultTarget, isOfApplication, type PlannedFault } from './core/schedule.ts'
+import {
+  describeNumbers,
+  type FaultShape,
+  type FaultTarget,
+  isOfApplication,
+  type PlannedFault,
+} from './core/schedule.ts'
 import { delay } from '../../io/delay.ts'
 import type { ChaosDeps } from './deps.ts'
 import { defaultPace } from './pace.ts'
@@ -239,7 +245,9 @@ export class FaultInjector {
     }
     const others = all.filter((id) => id !== node)
     const peer = row.scope === 'link' ? others[peerPlace] : undefined
-    await actions.inject(row.scope === 'sides' ? { scope: 'sides', groups: [[node], others] } : injectionOf(kind, shape, node, peer))
+    await actions.inject(
+      row.scope === 'sides' ? { scope: 'sides', groups: [[node], others] } : injectionOf(kind, shape, node, peer),
+    )
     const heal = (): Promise<void> => actions.heal()
     return peer === undefined ? { nodes: [node], as, heal } : { nodes: [node, peer], heal }
   }

@@ -3,7 +3,13 @@ import { type ErrorName, errorTable } from '../../common/errors.ts'
 import { cpuSliceMs, maxFaultDelayMs, maxSkewMs } from '../../common/faults.ts'
 import { shortDurationMs } from '../../common/time-text.ts'
 import { usageFailure } from '../common/failure.ts'
-import { type FaultKind, type FaultOption, type FaultParameters, faultTable, optionsOfFault } from '../../common/fault-table.ts'
+import {
+  type FaultKind,
+  type FaultOption,
+  type FaultParameters,
+  faultTable,
+  optionsOfFault,
+} from '../../common/fault-table.ts'
 
 /** The options of a fault, as flags or as the options of a test cluster. */
 export type FaultOptions = Readonly<Partial<Record<FaultOption, string | boolean | undefined>>>
@@ -15,7 +21,9 @@ export function parseFaultOptions(kind: FaultKind, given: FaultOptions, style: '
   const needed = Object.entries(needs)
   if (needed.length > 0 && needed.every(([name]) => own[name] === undefined)) {
     const names = needed.map(([name]) => (style === 'flags' ? `--${name}` : `"${name}"`))
-    const examples = needed.map(([name, value]) => (style === 'flags' ? `--${name} ${value}` : `{ ${name}: '${value}' }`))
+    const examples = needed.map(([name, value]) =>
+      style === 'flags' ? `--${name} ${value}` : `{ ${name}: '${value}' }`,
+    )
     throw usageFailure(`${names.join(' or ')} is required.`, `For example: ${examples.join(' or ')}.`)
   }
   const { delay, loss, share, by, in: isIn = false, out: isOut = false, oneWay } = own

@@ -33,7 +33,11 @@ export interface FaultOutcome extends NodeOutcome {
 const opposites = { both: 'both', in: 'out', out: 'in' } as const
 
 /** Injects a fault into running nodes. Throws Failure. */
-export async function inject(state: ClusterState, injection: Injection, timeoutMs: number): Promise<readonly FaultOutcome[]> {
+export async function inject(
+  state: ClusterState,
+  injection: Injection,
+  timeoutMs: number,
+): Promise<readonly FaultOutcome[]> {
   if (injection.scope === 'sides') return splitNodes(state, injection.groups, timeoutMs)
   const node = requireNode(state, injection.node)
   if (injection.scope === 'node') return [await faultNode(state, node, injection.fault, timeoutMs)]
@@ -274,7 +278,8 @@ export function chaosActions(dir: string, timeoutMs: number, warn: (message: str
     resume: processAction('resume'),
     start: processAction('start'),
     stop: processAction('stop'),
-    inject: async (injection: Injection): Promise<void> => void (await inject(await requireState(dir), injection, timeoutMs)),
+    inject: async (injection: Injection): Promise<void> =>
+      void (await inject(await requireState(dir), injection, timeoutMs)),
     async heal(): Promise<void> {
       const state = await requireState(dir)
       await healNodes(state, state.nodes, timeoutMs)

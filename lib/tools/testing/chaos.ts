@@ -7,7 +7,15 @@ import type { NodeId } from '../../common/ids.ts'
 import { nearest } from '../../common/nearest.ts'
 import { systemRandom } from '../../common/system-deps.ts'
 import type { TestNodes } from './nodes.ts'
-import { type FaultKind, faultsIn, faultTable, type Injection, injectionOf, isFaultKind, repairs } from '../../common/fault-table.ts'
+import {
+  type FaultKind,
+  faultsIn,
+  faultTable,
+  type Injection,
+  injectionOf,
+  isFaultKind,
+  repairs,
+} from '../../common/fault-table.ts'
 import { parseSides, type FaultOptions, linkEnds, parseFaultOptions } from '../chaos/fault-values.ts'
 
 const faults = faultsIn('command', 'testCluster')

@@ -25,6 +25,7 @@ import { restConsumerRoutes } from './rest/consumer-routes.ts'
 import { restFailureOf } from './rest/failure.ts'
 import { plainType } from './rest/formats.ts'
 import { restTopicRoutes } from './rest/topic-routes.ts'
+import { HealthWatch } from './live/health-watch.ts'
 
 /** One instance of the API with its own cluster connections. The caller must close it. */
 export class Api {
@@ -49,11 +50,12 @@ function createRoutes(options: HttpOptions, kafka: Kafka, stopped: AbortSignal, 
   const app = createApp(options, kafka.deps.logger)
   if (options.isRegistryOnly === true) return app.route('/', registryRoutes(options, kafka))
   const topology = new Topology(kafka, options.node?.topics)
+  const health = new HealthWatch(kafka, topology, options.node?.nodeId, stopped)
   const streams = { stopped, logger: kafka.deps.logger }
-  app.route('/', metricsRoutes(options, kafka, topology, streams))
+  app.route('/', metricsRoutes(options, kafka, topology, health, streams))
   app.route('/', recordStreamRoutes(kafka, streams))
   app.route('/', restApi(kafka, stopped))
-  app.route('/api', clusterRoutes(options, kafka))
+  app.route('/api', clusterRoutes(options, kafka, health))
   app.route('/api', topicRoutes(kafka, topology))
   app.route('/api', recordRoutes(kafka, stopped))
   app.route('/api', recordSearchRoutes(kafka, streams))
@@ -65,7 +67,7 @@ function createRoutes(options: HttpOptions, kafka: Kafka, stopped: AbortSignal, 
   app.route('/api', accessRoutes(kafka))
   app.route('/api', rebalanceRoutes(kafka))
   app.route('/api', connectorRoutes(options, kafka))
-  app.route('/api', liveRoutes(options, kafka, topology, streams))
+  app.route('/api', liveRoutes(options, kafka, topology, health, streams))
   app.route('/api', chaosRoutes(options, token))
   app.route('/', registryRoutes(options, kafka))
   return app

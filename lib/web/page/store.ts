@@ -53,7 +53,10 @@ class Store {
   }
 
   get picture(): Picture {
-    return this.#shownAt === undefined ? this.recording.picture : this.recording.pictureAt(this.#shownAt)
+    if (this.#shownAt !== undefined) return this.recording.pictureAt(this.#shownAt)
+    const { picture } = this.recording
+    // While no node responds, the health of the cluster is unknown.
+    return this.connection?.isLost === true ? { ...picture, assessment: undefined } : picture
   }
 
   get moments(): readonly Moment[] {

@@ -20,6 +20,7 @@ import { inject } from './faults.ts'
 import { addDistance, makeNoise } from './noise.ts'
 import { type Change, isEnough, Observer } from './observer.ts'
 import { Workload } from './workload.ts'
+import { factsOf } from '../../support/health-facts.ts'
 
 /** The probation, the time to reconnect and restart, and the time to copy. */
 const recoveryMs: Millis = 12_000
@@ -248,11 +249,12 @@ async function checkNaming(
 ): Promise<string | undefined> {
   const brokers = [...observer.image.brokers.values()]
   const reports = await reportsOf(scene, deps)
-  const problems = healthProblems({
-    fenced: brokers.filter(({ fenced }) => fenced).map(({ brokerId }) => brokerId),
-    fullDisks: brokers.filter(({ isDiskFull }) => isDiskFull).map(({ brokerId }) => brokerId),
-    reports,
+  const nodes = brokers.map(({ brokerId: id, fenced, isDiskFull }) => {
+    const verdicts = reports.find(({ nodeId }) => nodeId === id) ?? null
+    const contact = fenced && verdicts === null ? 'silent' : 'responds'
+    return { id, fenced, verdicts, contact, disk: { totalBytes: 1, freeBytes: isDiskFull ? 0 : 1 } }
   })
+  const problems = healthProblems(factsOf(nodes))
   const text = `health reports ${JSON.stringify(problems.map(({ message }) => message))}`
   if (problems.some(({ nodes }) => !nodes.some((id) => suspects.includes(id))))
     return `${text}, which blames the wrong node`

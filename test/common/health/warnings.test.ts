@@ -18,7 +18,10 @@ const partition = (replicas: number[], leader = replicas[0], topic = 'orders', m
 
 function warnings(facts: Partial<WarningFacts>): string[] {
   const none = { brokers: inRacks('---'), voters: [], partitions: [], inMaintenance: [], disks: [], absences: [] }
-  return healthWarnings({ ...none, ...facts }).flatMap(({ message, command }) => [message, command])
+  return healthWarnings({ ...none, revivals: new Map(), ...facts }).flatMap(({ message, command }) => [
+    message,
+    command,
+  ])
 }
 
 t.test('warns about partitions that the loss of a rack would stop, with the cheapest remedy', async (t) => {

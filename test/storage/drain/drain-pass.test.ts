@@ -10,12 +10,15 @@ import { chooseSeed, rounds, seeded } from '../../support/seed.ts'
 import { systemError } from '../call-trace.ts'
 import { reserveWith } from '../failing-disk.ts'
 import { compact, horizon, Layouts } from './layouts.ts'
+import { Turns } from '../../../lib/io/turns.ts'
+import { systemClock } from '../../../lib/common/system-deps.ts'
 
 /** Runs a pass. Returns the number of batches that it has copied, and the problem. */
 async function drained(world, logs, rewrites = 'none', now = 0) {
   let copied = 0
   const parts = {
     ...world,
+    turns: new Turns(systemClock),
     budget: async () => new SpaceBudget(await reserveWith(() => world.free).free(), 'none'),
     isStopped: () => world.isStopped === true,
     onWork: (_, { bytes }) => (copied += bytes / 100),

@@ -31,8 +31,9 @@ t.test('verify passes a correct worker and fails one that drops records', async 
   }
   const options = { in: 'orders', out: 'invoices', expect: 'at-least-once', seconds: 3, faults: ['app-stop'] } as const
   await cluster.verify(options, startWorker)
+  // This run ends as soon as it has proven the loss.
   const reset = (): number => (dropsAfter = received)
-  await assertRejects(t, cluster.verify({ ...options, reset }, startWorker), {
+  await assertRejects(t, cluster.verify({ ...options, seconds: 600, reset }, startWorker), {
     message: /^orders \d+ → invoices \d+.*\nRED {2}Missing output for id \d+ \(orders\/\d @\d+\)[^]*use seed: \d+$/,
   })
   await assertRejects(t, cluster.verify(options, startWorker), {

@@ -4,35 +4,23 @@ import t from 'tap'
 import { noTraffic } from '../../../lib/common/traffic.ts'
 import { mergeTraffic, trafficPoints } from '../../../lib/web/page/charts/traffic-series.ts'
 import { drawnOffsets } from '../../../lib/web/page/live/drawn-offsets.ts'
-import { healthOf } from '../../../lib/web/page/live/health.ts'
 import { momentsOf } from '../../../lib/web/page/live/moments.ts'
 import { emptyPicture, nextPicture } from '../../../lib/web/page/live/picture.ts'
+import { factsOf } from '../../support/health-facts.ts'
+import { assess } from '../../../lib/common/health/assessment.ts'
+import { healthOf, nodeHealthOf } from '../../../lib/web/page/live/health.ts'
 
-const cluster = (at, { down = [] as number[], isQuorumUnavailable = false } = {}) => ({
-  kind: 'cluster',
-  data: {
-    at,
-    quorum: null,
-    isQuorumUnavailable,
-    nodes: [1, 2, 3].map((id) => ({ id, fenced: down.includes(id), faults: [] })),
-  },
-})
-const partitions = (underReplicated, offline) => ({ kind: 'health', data: { at: 0, underReplicated, offline } })
-const verdict = (...events) => healthOf(events.reduce(nextPicture, emptyPicture))
-
-t.test('rates the cluster by its nodes, partitions and quorum', async (t) => {
-  t.equal(verdict(cluster(0)).label, 'Unknown', 'the cluster is not called healthy before its partitions are known')
-  t.strictSame(verdict(cluster(0), partitions(0, 0)), { tone: 'good', label: 'Healthy', problems: [] })
-  t.strictSame(verdict(cluster(0, { down: [2] }), partitions(5, 0)), {
-    tone: 'warn',
-    label: 'Degraded',
-    problems: ['Node 2 is down', '5 partitions are under-replicated'],
+t.test('shows the assessment of the server with outages first, and nothing as healthy before it', async (t) => {
+  t.strictSame([healthOf(emptyPicture).label, nodeHealthOf(emptyPicture, 1).label], ['Unknown', 'unknown'])
+  const partitions = [
+    { topic: 't', leader: -1, replicas: [2], isr: [2], adding: [], removing: [], minInsyncReplicas: 1 },
+  ]
+  const data = { ...assess(factsOf([{}, { contact: 'absent', fenced: true }], { partitions })), at: 0 }
+  t.strictSame(healthOf(nextPicture(emptyPicture, { kind: 'assessment', data })), {
+    tone: 'bad',
+    label: 'Outage',
+    problems: ['1 partition has no leader', 'Node 2 is down'],
   })
-  t.strictSame(verdict(cluster(0), partitions(0, 1)).problems, ['1 partition has no leader'])
-  const lost = (at) => cluster(at, { isQuorumUnavailable: true })
-  t.equal(verdict(partitions(0, 0), lost(0), lost(1000)).label, 'Healthy', 'a short election is not an outage')
-  t.equal(verdict(partitions(0, 0), lost(0), lost(5000)).label, 'Outage')
-  t.equal(verdict(partitions(0, 0), lost(0), cluster(1000), lost(5000)).label, 'Healthy')
 })
 
 t.test('never draws a follower ahead of its leader, or a high watermark ahead of an in-sync replica', async (t) => {

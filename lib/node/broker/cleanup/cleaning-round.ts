@@ -274,7 +274,7 @@ export class CleaningRound {
   }
 
   async #maybeYield(): Promise<void> {
-    if (this.#throttler.mustYield) await this.#throttler.yield()
+    if (this.#throttler.mustYield()) await this.#throttler.yield()
   }
 }
 

@@ -5,6 +5,7 @@ import type { CodecQueue } from '../codecs/codec-queue.ts'
 import type { Partition } from '../partition.ts'
 import { Cleaner, type CleanerSettings } from './cleaner.ts'
 import { Retention } from './retention.ts'
+import type { Turns } from '../../../io/turns.ts'
 
 /** Options that are fixed at startup. */
 export interface CleanupOptions {
@@ -23,6 +24,7 @@ export interface CleanupDeps {
   readonly codecs: CodecQueue
   readonly clock: AgingClock
   readonly logger: Logger
+  readonly turns: Turns
 }
 
 /** Starts retention and compaction, which run until the returned handle is closed. */

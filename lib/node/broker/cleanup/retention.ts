@@ -2,13 +2,13 @@
  * Deletes old segments by age and size. The partition leader decides what to delete, and the followers adopt its log
  * start offset. The store frees the space in small steps.
  */
-import { setImmediate } from 'node:timers/promises'
 import type { Millis, Offset, Timestamp } from '../../../common/ids.ts'
 import type { AgingClock, Logger, Timer } from '../../../common/deps.ts'
 import { markReached } from '../../../common/mark.ts'
 import { type LogSegment, type PartitionLog, StorageError } from '../../../../storage/types.ts'
 import type { Partition } from '../partition.ts'
 import { planDeletion } from './retention-rules.ts'
+import type { Turns } from '../../../io/turns.ts'
 
 /** Dependencies of retention. */
 export interface RetentionDeps {
@@ -16,12 +16,11 @@ export interface RetentionDeps {
   readonly backups?: { suspendsCleanup(partition: Partition): boolean }
   readonly clock: AgingClock
   readonly logger: Logger
+  readonly turns: Turns
 }
 
 /** The maximum delay before the first check, as in Kafka. */
 const maxFirstCheckMs: Millis = 30_000
-/** The number of partitions that are checked in one turn of the event loop. Their deletions share one write. */
-const partitionsPerTurn = 100
 
 /** When a segment without timestamps was first seen, and when it last grew. */
 interface Growth {
@@ -63,11 +62,18 @@ export class Retention {
   }
 
   async #checkAll(): Promise<void> {
-    const partitions = [...this.#deps.partitions.all()]
-    for (let start = 0; start < partitions.length && !this.#closed; start += partitionsPerTurn) {
-      await Promise.all(partitions.slice(start, start + partitionsPerTurn).map((partition) => this.#check(partition)))
-      if (start + partitionsPerTurn < partitions.length) await setImmediate()
+    const { partitions, turns } = this.#deps
+    // The deletions of one slice share one write.
+    const checks: Promise<void>[] = []
+    for (const partition of [...partitions.all()]) {
+      if (turns.mustYield('retention')) {
+        await Promise.all(checks.splice(0))
+        await turns.next('retention')
+      }
+      if (this.#closed) break
+      checks.push(this.#check(partition))
     }
+    await Promise.all(checks)
   }
 
   async #check(partition: Partition): Promise<void> {

@@ -1,17 +1,9 @@
-/** Throttles compaction. It yields to requests about once per millisecond, and limits the I/O rate. */
-import { setImmediate } from 'node:timers/promises'
+/** Throttles compaction. It stays within the node's budget for each turn, and limits the I/O rate. */
 import type { Millis } from '../../../common/ids.ts'
 import type { Clock } from '../../../common/deps.ts'
 import { ByteBucket } from '../replication/replica-throttle.ts'
+import type { Turns } from '../../../io/turns.ts'
 
-/** The maximum time between two yields, which is the latency that compaction adds to a request. */
-const maxStepMs: Millis = 1
-/**
- * If other work took longer than this during a yield, compaction sleeps for an equal amount of time, up to
- * `maxExtraWaitMs`. A busy node therefore compacts more slowly.
- */
-const busyMs: Millis = 1
-const maxExtraWaitMs: Millis = 10
 /** The window of the rate limit, which determines the allowed burst. */
 const windowMs: Millis = 1000
 
@@ -20,29 +12,25 @@ export class Throttler {
   readonly #clock: Clock
   readonly #bytesPerSecond: () => number
   readonly #bucket = new ByteBucket()
-  #stepBegan: Millis
+  readonly #turns: Turns
   /** The callbacks that end the pending waits. */
   readonly #waits = new Set<() => void>()
   #stopped = false
 
   /** `bytesPerSecond` returns the limit for bytes read and written; it may change. */
-  constructor(clock: Clock, bytesPerSecond: () => number) {
+  constructor({ clock, turns }: { readonly clock: Clock; readonly turns: Turns }, bytesPerSecond: () => number) {
     this.#clock = clock
     this.#bytesPerSecond = bytesPerSecond
-    this.#stepBegan = clock.monotonic()
+    this.#turns = turns
   }
 
   /** Whether to call `yield` now. */
-  get mustYield(): boolean {
-    return this.#clock.monotonic() - this.#stepBegan >= maxStepMs
+  mustYield(): boolean {
+    return this.#turns.mustYield('compaction')
   }
 
-  async yield(): Promise<void> {
-    const began = this.#clock.monotonic()
-    await setImmediate()
-    const otherWorkMs = this.#clock.monotonic() - began
-    if (otherWorkMs > busyMs) await this.wait(Math.min(otherWorkMs, maxExtraWaitMs))
-    this.#stepBegan = this.#clock.monotonic()
+  yield(): Promise<void> {
+    return this.#turns.next('compaction')
   }
 
   /** Counts bytes that were read or written, and waits while they exceed the rate. */
@@ -53,7 +41,6 @@ export class Throttler {
       await this.wait(this.#bucket.waitMs(this.#clock.monotonic()))
       this.#updateRate()
     }
-    this.#stepBegan = this.#clock.monotonic()
   }
 
   #updateRate(): void {

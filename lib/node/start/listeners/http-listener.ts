@@ -8,6 +8,7 @@ import { TlsAcceptor } from '../../tls/acceptor.ts'
 import { bindHost, bindProblem, endpointFor } from './addresses.ts'
 import { serverTls } from '../security/listener-security.ts'
 import type { LocalNodeView } from '../local-node.ts'
+import type { Turns } from '../../../io/turns.ts'
 
 /** A bound listener and its address. */
 export interface BoundHttp {
@@ -22,7 +23,7 @@ export interface BoundHttp {
 export async function bindHttp(
   config: BrokerConfig,
   view: LocalNodeView,
-  deps: { readonly clock: Clock; readonly random: Random; readonly logger: Logger },
+  deps: { readonly clock: Clock; readonly random: Random; readonly logger: Logger; readonly turns: Turns },
   setting: HttpListenerSetting = 'samsa.http.listener',
 ): Promise<BoundHttp | undefined> {
   const address = httpListener(config, setting)

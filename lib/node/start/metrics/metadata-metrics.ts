@@ -3,6 +3,7 @@ import type { NodeId } from '../../../common/ids.ts'
 import { type MetricFamily, single } from '../../../common/metric-families.ts'
 import type { MetadataDelta, MetadataImage, PartitionImage } from '../../metadata/image.ts'
 import type { NodeQuorum } from '../../quorum/quorum.ts'
+import { problemsOf } from '../../../common/partition-problems.ts'
 
 /** Counts ISR changes for the partitions that a node leads. */
 export class IsrCounter {
@@ -47,8 +48,10 @@ export function partitionMetrics(
       if (partition.replicas.includes(nodeId)) replicas++
       if (partition.leader !== nodeId) continue
       leaders++
-      if (isUnderReplicated(partition)) underReplicated++
-      if (partition.isr.length < (minIsr ??= minIsrOf(name))) underMinIsr++
+      const { leader, replicas: ids, isr: inSync, addingReplicas: adding } = partition
+      const problems = problemsOf({ leader, replicas: ids, isr: inSync, adding }, (minIsr ??= minIsrOf(name)))
+      if (problems.underReplicated) underReplicated++
+      if (problems.underMinIsr) underMinIsr++
     }
   }
   const manager = 'kafka_server_replicamanager'
@@ -80,10 +83,6 @@ export function partitionMetrics(
       isr.expands,
     ),
   ]
-}
-
-function isUnderReplicated({ isr, replicas }: PartitionImage): boolean {
-  return isr.length < replicas.length
 }
 
 /** Returns the metrics of the quorum, including those that only the active controller reports. */

@@ -217,9 +217,10 @@ export class FaultPhase {
   /** Tries a crash point, waits until the application has recovered, and returns whether the point was reached. */
   async #try(point: CrashPoint): Promise<boolean> {
     const { recorder, processes, signal, startMs, patienceMs } = this.#deps
-    const { only, profile, durationMs } = this.#plan
+    const { only, profile } = this.#plan
     const isProvoked = provocationOf(point) !== undefined
-    const extraMs = isProvoked ? startMs : this.#attempts.size === 0 ? Math.min(patienceMs, durationMs) : 0
+    // The first point gets its full time even in a short run, which would otherwise have no fault on a slow machine.
+    const extraMs = isProvoked ? startMs : this.#attempts.size === 0 ? patienceMs : 0
     const attempt = this.#nextAttempt(point)
     const isSingle = isCallPoint(point) && splitCallPoint(point).number > 1
     // If only the state is checked, the application is idle here, so it needs a backlog for the fault to interrupt.

@@ -8,17 +8,15 @@ import type { NamedPartition } from '../../../client/topic-partition.ts'
 import type { Millis, Offset, Timestamp } from '../../../common/ids.ts'
 import type { Baseline } from '../core/application/baseline.ts'
 import { learn } from '../core/application/behaviour.ts'
-import { completeness, endingOf, type Progress, transactionMs } from '../core/application/ending.ts'
 import type { Ending } from '../core/application/events.ts'
 import { type Observation, placeName } from '../core/application/observation.ts'
 import { kindCount, recordMaker, type Workload } from '../core/application/sample.ts'
 import { type ApplicationVerdict, judge } from '../core/application/verdict.ts'
-import { arePendingFinal } from '../core/application/windows.ts'
 import { chaosClient } from '../clients.ts'
 import { FaultInjector } from '../fault-injector.ts'
 import { delay } from '../../../io/delay.ts'
 import { TopicWatch } from '../topic-watch.ts'
-import { type Consumption, watchConsumption } from './consumption.ts'
+import { watchConsumption } from './consumption.ts'
 import { FailureProof } from './failure-proof.ts'
 import { FaultPhase, type FaultPlan } from './fault-phase.ts'
 import { feed, fill, type Pace, resend, type StoredRecord } from './feeder.ts'
@@ -35,7 +33,6 @@ import {
   type ApplicationDeps,
   ApplicationEndedError,
   ApplicationNotAcceptingError,
-  ApplicationNotReadingError,
   type ApplicationRunOptions,
   type ApplicationView,
 } from './run-types.ts'
@@ -50,23 +47,7 @@ import {
   requireTopics,
   topicsWithOpenTransactions,
 } from './topics.ts'
-
-/** The parts of a run that exist while the application is running. */
-interface Watchers {
-  readonly adminClient: Cluster
-  readonly processes: WatchedProcesses
-  readonly groups: GroupWatch
-  readonly requests: RequestWatch
-  readonly follower: Follower
-  readonly watch: TopicWatch
-  readonly poller: ResultPoller | undefined
-  readonly consumption: Consumption
-}
-
-/**
- * How long the run without faults waits after its last record if the application shows no sign of reading its input.
- */
-const unreadMs: Millis = 4000
+import { IdleWait, type Watchers } from './idle-wait.ts'
 
 /** The number of concurrent requests of `--send`, unless their order is checked. */
 const maxRequests = 4
@@ -85,7 +66,7 @@ export class ApplicationRun {
   #topics: readonly TopicInfo[] = []
   #phase: ApplicationView['phase'] = 'starting'
   #runningSince: Millis = 0
-  #openTransactions: readonly string[] = []
+  #idle: IdleWait | undefined
   readonly #wallClock: Timestamp
   readonly #results: Results
   readonly #requestFeeder: RequestFeeder | undefined
@@ -110,7 +91,7 @@ export class ApplicationRun {
 
   view(): ApplicationView {
     return {
-      phase: this.#phase,
+      phase: this.#idle?.phase ?? this.#phase,
       elapsedMs: this.#recorder.now() - this.#runningSince,
       inputs: this.seen.inputs.size,
       results: this.seen.destinations.length === 0 ? undefined : this.#results.linked,
@@ -189,7 +170,8 @@ export class ApplicationRun {
       const earlierCalls = this.#callsSince({})
       if (faults !== undefined) await this.#feedWithFaults(watchers, faults)
       else await (replay === undefined ? this.#feedBaseline(watchers) : this.#feedReplay(watchers, replay))
-      await this.#end(watchers, await this.#untilIdle(watchers, usesGroup), this.#callsSince(earlierCalls))
+      this.#idle = this.#idleWait(watchers)
+      await this.#end(watchers, await this.#idle.run(watchers, usesGroup), this.#callsSince(earlierCalls))
       await processes.close(isRepeat === true ? 'kill' : 'stop')
       if (faults === undefined && isDisposable) await forgetInput(adminClient, this.#inputs(), groups.committers)
       return judge(this.seen)
@@ -354,96 +336,19 @@ export class ApplicationRun {
     this.#rejection = await this.#requestFeeder?.probe(startMs + patienceMs, () => signal.aborted)
   }
 
-  /** Waits until the application is idle or stuck. */
-  async #untilIdle(watchers: Watchers, usesGroup: boolean): Promise<Ending> {
-    const { processes, groups, poller, follower, adminClient, consumption } = watchers
-    const { faults, startMs, patienceMs } = this.#options
-    const since = this.#recorder.now()
-    let [activeAt, wasRejoining] = [since, false]
-    for (; !this.#signal.aborted; await delay(this.#deps.client.clock, 100)) {
-      this.#throwIfExited(processes)
-      await this.#state?.poll()
-      const now = this.#recorder.now()
-      const isRejoining = usesGroup && !consumption.isAssigned()
-      const isFirstRejoin = wasRejoining && !isRejoining && now - since < startMs + groups.longestSessionMs
-      if (isFirstRejoin) activeAt = now
-      wasRejoining = isRejoining
-      if (faults === undefined && !usesGroup && now - since > unreadMs && (await this.#isSilent(watchers))) {
-        await this.#reportUnread(watchers)
-        throw new ApplicationNotReadingError()
-      }
-      const output = this.#completeness(watchers)
-      const isConsumed = this.#requestFeeder === undefined ? consumption.isConsumed() : output !== 'incomplete'
-      // Ignore state changes long after the last commit. A state that contains the current time never stops changing.
-      const lastChangeAt = isConsumed ? Math.max(since, groups.committedAt) + patienceMs : Infinity
-      const changedAt = Math.min(this.#state?.changedAt ?? 0, lastChangeAt)
-      const progress = {
-        output,
-        isConsumed,
-        isRejoining,
-        quietMs: now - Math.max(activeAt, this.#results.lastAt, groups.committedAt, changedAt),
-        stagnantMs: now - Math.max(activeAt, this.#results.lastNewAt, Math.min(changedAt, groups.committedAt)),
-        mayHaveDeadMember: faults !== undefined && now - since < Math.max(startMs, groups.longestSessionMs + 5000),
-      } as const
-      const isLooping = this.#proof?.kind === 'crash loop' && now - this.#results.lastNewAt > patienceMs
-      const isBroken = faults === undefined ? poller?.isFailing === true : isLooping
-      const ending = isBroken
-        ? 'stuck'
-        : this.#isFailureFinal(watchers, isRejoining)
-          ? 'idle'
-          : endingOf(progress, patienceMs, faults !== undefined)
-      if (ending === undefined && this.#phase !== 'blocked') {
-        this.#phase = 'waiting'
-        continue
-      }
-      // The transaction of a killed process hides all later output until it times out.
-      this.#openTransactions = await topicsWithOpenTransactions(adminClient)
-      const isOpen = this.#openTransactions.length > 0
-      // Output that is stored but not read back yet must not count as missing.
-      await follower.reach(await endsOfTopics(adminClient, 'readCommitted'), this.#signal)
-      const { lastNewAt } = this.#results
-      const isSettled = lastNewAt <= now && !this.#signal.aborted
-      if (isSettled && isOpen && now - Math.max(since, lastNewAt) > transactionMs) return 'stuck'
-      if (isSettled && !isOpen && this.#phase !== 'blocked' && ending !== undefined) return ending
-      this.#phase = isOpen ? 'blocked' : 'waiting'
-      activeAt = now
-    }
-    return 'interrupted'
-  }
-
-  #completeness({ consumption }: Watchers): Progress['output'] {
-    const { faults } = this.#options
-    const output = this.#results.hasUnreadInput ? 'incomplete' : completeness(this.seen, faults?.normal)
-    if (this.#state === undefined || output === 'incomplete') return output
-    if (this.#state.passesCheck && consumption.isConsumed()) return output
-    // The application's state does not show whether all input was processed. After faults, report it as incomplete if
-    // the application commits offsets, so that the run waits as long as it would for missing output.
-    const awaitsCommit = faults !== undefined && this.seen.commits.size > 0
-    return consumption.isFetched() && !awaitsCommit ? 'plausible' : 'incomplete'
-  }
-
-  /**
-   * Returns whether a run that has proven or repeated a failure can end, because the application has moved past all
-   * records that lack output. The proof or the original run has already shown that such output does not arrive late.
-   */
-  #isFailureFinal({ consumption }: Watchers, isRejoining: boolean): boolean {
-    const { isRepeat, faults } = this.#options
-    const proven = this.#proof?.kind
-    const isPlainRepeat = isRepeat === true && this.#state === undefined && this.#requestFeeder === undefined
-    if ((proven === undefined && !isPlainRepeat) || isRejoining || this.#results.hasUnreadInput) return false
-    if (proven === 'wrong state') return true
-    if (proven === 'wrong output' && !isPlainRepeat) return completeness(this.seen, faults?.normal) === 'complete'
-    const latest = [this.seen.lastInput, this.seen.processes.at(-1)].map((event) => event?.t ?? 0)
-    const quietMs = this.#recorder.now() - Math.max(...latest, this.#results.lastAt)
-    return quietMs > 500 + 2 * (faults?.profile.latencyMs ?? 0) && arePendingFinal(this.seen, consumption.skippedTo)
-  }
-
-  /** Returns whether the application has shown no sign of reading its input. */
-  async #isSilent({ groups, adminClient }: Watchers): Promise<boolean> {
-    if (this.#requestFeeder !== undefined || this.seen.deliveries.size > 0) return false
-    const hasCommitted = [...this.seen.commits.values()].flat().some(({ t }) => t >= 0)
-    if (groups.assigned.size > 0 || hasCommitted || this.#results.linked > 0) return false
-    return (await this.#writtenTopics(adminClient)).length === 0
+  #idleWait(watchers: Watchers): IdleWait {
+    return new IdleWait(this.#options, {
+      clock: this.#deps.client.clock,
+      signal: this.#signal,
+      recorder: this.#recorder,
+      results: this.#results,
+      state: this.#state,
+      proof: this.#proof,
+      sendsRequests: this.#requestFeeder !== undefined,
+      throwIfExited: () => this.#throwIfExited(watchers.processes),
+      reportUnread: () => this.#reportUnread(watchers),
+      writtenTopics: () => this.#writtenTopics(watchers.adminClient),
+    })
   }
 
   /** Returns the topics other than the inputs that have received records since the start. */
@@ -467,7 +372,7 @@ export class ApplicationRun {
       e: 'judged',
       t: this.#recorder.now(),
       ending,
-      openTransactions: this.#openTransactions,
+      openTransactions: this.#idle?.openTransactions ?? [],
       elsewhere: written.filter((name) => !this.#options.out.includes(name)),
       missedFaults: missed,
       crashes,

@@ -70,7 +70,8 @@ export interface SchedulePlan {
 
 /** Removes the network faults if the cluster has only one node. */
 export function possibleKinds<Kind extends string>(wanted: readonly Kind[], nodes: number): readonly Kind[] {
-  const isOfNetwork = (kind: string): boolean => isFaultKind(kind) && ['links', 'link', 'sides'].includes(faultTable[kind].scope)
+  const isOfNetwork = (kind: string): boolean =>
+    isFaultKind(kind) && ['links', 'link', 'sides'].includes(faultTable[kind].scope)
   return wanted.filter((kind) => nodes > 1 || !isOfNetwork(kind))
 }
 
@@ -106,7 +107,8 @@ export function drawSchedule(plan: SchedulePlan): readonly PlannedFault[] {
     if (atMs + holdMs > plan.durationMs) break
     const shape = drawFault(kind, plan, random)
     const role = isOfApplication(kind) ? 'delaying' : 'mild'
-    const second = plan.nodes > 1 ? kinds.filter((each) => faultTable[each].roles?.includes(role) === true && each !== kind) : []
+    const second =
+      plan.nodes > 1 ? kinds.filter((each) => faultTable[each].roles?.includes(role) === true && each !== kind) : []
     const probability = isOfApplication(kind) && faults.length > 0 ? 0.7 : 0.25
     const companion =
       second.length > 0 && random.chance(probability) ? drawFault(random.pick(second), plan, random) : undefined

@@ -2,7 +2,18 @@
 import type { CliCommand } from '../shared/base-command.ts'
 import { declareChaosApp } from './application-flags.ts'
 import { declareClients } from './client-flags.ts'
-import { targets, declareAct, declareSignal, declareStart, declareFault, declareDiskLoss, declareTrigger, declareChaosRun, type ChaosFlags, withGrace } from './flags.ts'
+import {
+  targets,
+  declareAct,
+  declareSignal,
+  declareStart,
+  declareFault,
+  declareDiskLoss,
+  declareTrigger,
+  declareChaosRun,
+  type ChaosFlags,
+  withGrace,
+} from './flags.ts'
 import { type FaultKind, faultOptionFlags, faultsIn, faultTable } from '../../../common/fault-table.ts'
 import type { FaultOptions } from '../../chaos/fault-values.ts'
 

@@ -1,27 +1,50 @@
 /** The subcommands of `samsa chaos` that inject a fault into running nodes, and `samsa chaos heal`. */
 import { targetNodes } from '../../local-cluster/node-targets.ts'
 import { printOutcomes } from './process-commands.ts'
-import { type FaultKind, type FaultParameters, faultTable, type Injection, injectionOf } from '../../../common/fault-table.ts'
+import {
+  type FaultKind,
+  type FaultParameters,
+  faultTable,
+  type Injection,
+  injectionOf,
+} from '../../../common/fault-table.ts'
 import { parseSides, type FaultOptions, linkEnds, parseFaultOptions } from '../../chaos/fault-values.ts'
 import { type FaultOutcome, healNodes, inject } from '../../local-chaos/fault-injection.ts'
 import type { ChaosFlags } from './flags.ts'
 import { requireState, type ClusterState } from '../../local-cluster/cluster-state.ts'
 
 /** Injects a fault into the nodes, the link or the sides that the words name. */
-export async function chaosFault(kind: FaultKind, words: readonly string[], flags: ChaosFlags & FaultOptions): Promise<void> {
+export async function chaosFault(
+  kind: FaultKind,
+  words: readonly string[],
+  flags: ChaosFlags & FaultOptions,
+): Promise<void> {
   const startedAt = performance.now()
   const parameters = parseFaultOptions(kind, flags, 'flags')
   const state = await requireState(flags.dir)
   const timeoutMs = flags.timeout * 1000
   const injections = await injectionsFor(kind, words, parameters, state, timeoutMs)
-  await printSettled(kind, injections.map((injection) => inject(state, injection, timeoutMs)), startedAt, flags)
+  await printSettled(
+    kind,
+    injections.map((injection) => inject(state, injection, timeoutMs)),
+    startedAt,
+    flags,
+  )
 }
 
-async function injectionsFor(kind: FaultKind, words: readonly string[], parameters: FaultParameters, state: ClusterState, timeoutMs: number): Promise<readonly Injection[]> {
+async function injectionsFor(
+  kind: FaultKind,
+  words: readonly string[],
+  parameters: FaultParameters,
+  state: ClusterState,
+  timeoutMs: number,
+): Promise<readonly Injection[]> {
   const { scope } = faultTable[kind]
   if (scope === 'sides') return words.map((word) => ({ scope, groups: parseSides(word) }))
   if (scope !== 'link')
-    return (await targetNodes(words, state, timeoutMs, 'runningBroker')).map(({ id }) => injectionOf(kind, parameters, id))
+    return (await targetNodes(words, state, timeoutMs, 'runningBroker')).map(({ id }) =>
+      injectionOf(kind, parameters, id),
+    )
   const ends = await Promise.all(words.map((word) => targetNodes([word], state, timeoutMs)))
   const ids = ends.flat().map(({ id }) => id)
   return [injectionOf(kind, parameters, ...linkEnds(words, ids))]

@@ -107,7 +107,10 @@ export const declareChaosRun = (chaos: CliCommand) =>
     )
     .option('--pause-between <seconds>', 'mean time between faults', positiveNumber, runDefaults.pauseBetween)
     .option('--hold <time>', 'how long each fault lasts: 20s (default: a few seconds, and longer for partial faults)')
-    .option('--max-outage <time>', 'report an anomaly if a client of any workload, such as a producer, a consumer or a transaction, makes no progress for longer than this: 3s')
+    .option(
+      '--max-outage <time>',
+      'report an anomaly if a client of any workload, such as a producer, a consumer or a transaction, makes no progress for longer than this: 3s',
+    )
     .addOption(
       new Option(
         '--workload <kind>',

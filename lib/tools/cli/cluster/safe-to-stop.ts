@@ -10,6 +10,7 @@ import { replicatedPartitions } from '../shared/partition-summary.ts'
 import { waitLimitMs } from '../shared/parsers.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import type { SafeToStopFlags } from './flags.ts'
+import { describeSlowness } from '../../../client/admin/health.ts'
 
 const pollMs = 500
 
@@ -55,6 +56,10 @@ export async function currentVerdict(cluster: Cluster, id: number, timeoutMs: nu
     voters: quorum.voters.map((voter) => voter.id),
     unfencedBrokers: brokers.flatMap((broker) => (broker.fenced ? [] : broker.id)),
     liveNodes,
+    faults: await describeSlowness(
+      cluster,
+      brokers.filter((broker) => !broker.fenced),
+    ),
     partitions: await replicatedPartitions(cluster, topics, timeoutMs),
   })
 }

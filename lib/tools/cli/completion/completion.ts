@@ -142,10 +142,16 @@ async function argumentsOf(
 }
 
 /** Suggests values for the next declared argument of a `chaos` subcommand. */
-async function chaosArguments({ registeredArguments: declared }: Command, givenCount: number, words: readonly string[]): Promise<readonly Suggestion[]> {
+async function chaosArguments(
+  { registeredArguments: declared }: Command,
+  givenCount: number,
+  words: readonly string[],
+): Promise<readonly Suggestion[]> {
   const name = (declared[givenCount] ?? declared.find(({ variadic }) => variadic))?.name() ?? ''
   if (name === 'fault') return plain(clientEffects)
-  return ['nodes', 'node', 'from', 'to'].includes(name) ? [...(await nodeIds(words)), ...Object.entries(targetWords)] : []
+  return ['nodes', 'node', 'from', 'to'].includes(name)
+    ? [...(await nodeIds(words)), ...Object.entries(targetWords)]
+    : []
 }
 
 function takesNodes([first = '', second]: readonly string[], givenCount: number): boolean {
@@ -167,7 +173,8 @@ function takesGroups([first, second]: readonly string[], given: number): boolean
 /** Suggests fault kinds for the last item of a comma-separated list. */
 function faultWords(last: string, [first, second]: readonly string[]): readonly Suggestion[] {
   const before = last.slice(0, last.lastIndexOf(',') + 1)
-  const kinds: readonly string[] = first !== 'chaos' ? defaultRunKinds : second === 'app' ? testedKinds : faultsIn('run')
+  const kinds: readonly string[] =
+    first !== 'chaos' ? defaultRunKinds : second === 'app' ? testedKinds : faultsIn('run')
   return plain(kinds.filter((kind) => !before.split(',').includes(kind)).map((kind) => `${before}${kind}`))
 }
 

@@ -15,9 +15,16 @@ import { version } from '../../../common/version.ts'
 import { exit, Failure, failureOf, systemCode, writeFailure } from '../../common/failure.ts'
 import { electionMs } from '../shared/cluster-health.ts'
 import { print, printJson, Progress, say } from '../shared/output.ts'
-import { withCluster } from '../shared/with-cluster.ts'
 import { viewRemoteCluster } from '../status/remote-status.ts'
 import type { BundleFlags } from './flags.ts'
+import type { LocalProcess } from '../../../client/health/collector.ts'
+import { localProcesses } from '../../local-cluster/local-processes.ts'
+import { resolveTarget } from '../target/resolve.ts'
+import { withDiagnosedCluster } from '../shared/with-cluster.ts'
+import { messageOf } from '../../../common/errors.ts'
+import { clientOf } from '../../local-cluster/node-client.ts'
+import type { ClusterState } from '../../local-cluster/cluster-state.ts'
+import { localLog } from './local-logs.ts'
 
 /** The files of a bundle, and the parts that could not be collected. */
 class Bundle {
@@ -25,6 +32,8 @@ class Bundle {
   readonly missing: { readonly part: string; readonly reason: string }[] = []
   /** The nodes that have sent their report. */
   readonly nodes: number[] = []
+  /** The local nodes whose log file is included. */
+  readonly logFiles: number[] = []
   readonly progress = new Progress()
 
   add(name: string, content: string | object): void {
@@ -51,22 +60,55 @@ export async function debugBundle(flags: BundleFlags): Promise<void> {
   const createdAt = new Date().toISOString()
   const path = flags.output ?? `samsa-bundle-${createdAt.replaceAll(/[-:]|\.\d+/g, '')}.zip`
   const bundle = new Bundle()
-  await withCluster(flags, async (cluster, timeoutMs) => {
-    await collectNodes(bundle, cluster, timeoutMs)
-    await collectCluster(bundle, cluster, Math.min(timeoutMs, electionMs))
-  }).finally(() => bundle.progress.clear())
-  const [nodes, missing] = [bundle.nodes.toSorted((a, b) => a - b), bundle.missing]
-  bundle.add('bundle.json', { createdAt, commandVersion: version, nodes, missing })
+  await collectAll(bundle, flags).finally(() => bundle.progress.clear())
+  const { missing, logFiles } = bundle
+  const nodes = bundle.nodes.toSorted((a, b) => a - b)
+  bundle.add('bundle.json', { createdAt, commandVersion: version, nodes, logFiles, missing })
   const archive = zipSync(bundle.files)
   await writeNewFile(path, archive)
   for (const { part, reason } of missing) say(`The bundle lacks ${part}: ${reason}`)
-  if (flags.json === true) printJson({ file: path, sizeBytes: archive.length, nodes, missing })
-  else print(`Wrote ${path} (${bytes(archive.length)}) with ${nodes.length === 0 ? 'no node' : nodeNames(nodes)}.`)
+  const contents = [
+    ...(nodes.length > 0 ? [nodeNames(nodes)] : []),
+    ...(logFiles.length > 0 ? [`the log files of ${nodeNames(logFiles)}`] : []),
+  ]
+  if (flags.json === true) printJson({ file: path, sizeBytes: archive.length, nodes, logFiles, missing })
+  else print(`Wrote ${path} (${bytes(archive.length)}) with ${contents.join(', and ') || 'no node'}.`)
+}
+
+async function collectAll(bundle: Bundle, flags: BundleFlags): Promise<void> {
+  const { state } = await resolveTarget(flags)
+  const local = await localProcesses(state)
+  const addStatus = async (cluster: Cluster): Promise<void> => {
+    const status = await bundle.attempt('status.json', () => viewRemoteCluster(cluster, electionMs, local))
+    if (status !== undefined) bundle.add('status.json', status)
+  }
+  try {
+    await withDiagnosedCluster(flags, async (cluster, timeoutMs) => {
+      await addStatus(cluster)
+      await collectNodes(bundle, cluster, local, timeoutMs)
+      await collectCluster(bundle, cluster, Math.min(timeoutMs, electionMs))
+    })
+  } catch (error) {
+    if (state === undefined || !(error instanceof Failure) || error.exitCode !== exit.unreachable) throw error
+    bundle.missing.push({ part: 'the reports of the cluster', reason: error.message })
+    await addStatus(clientOf(state.nodes, electionMs))
+  }
+  if (state !== undefined) await collectLogs(bundle, state)
+}
+
+async function collectLogs(bundle: Bundle, { dir, nodes }: ClusterState): Promise<void> {
+  for (const { id } of nodes) {
+    try {
+      bundle.add(`node-${id}/log-file.txt`, await localLog(dir, id))
+      bundle.logFiles.push(id)
+    } catch (error) {
+      bundle.missing.push({ part: `the log file of node ${id}`, reason: messageOf(error) })
+    }
+  }
 }
 
 async function collectCluster(bundle: Bundle, cluster: Cluster, timeoutMs: number): Promise<void> {
   const parts: Readonly<Record<string, () => Promise<object>>> = {
-    'status.json': () => viewRemoteCluster(cluster, timeoutMs),
     'quorum.json': () => describeQuorum(cluster, timeoutMs),
     'topics.json': () => describeTopics(cluster, timeoutMs),
     'reassignments.json': () => viewReassignments(cluster, timeoutMs),
@@ -88,10 +130,17 @@ async function describeTopics(cluster: Cluster, timeoutMs: number): Promise<obje
 }
 
 /** Asks each live broker for its report, and then asks one of them for the reports of the remaining nodes. */
-async function collectNodes(bundle: Bundle, cluster: Cluster, timeoutMs: number): Promise<void> {
+async function collectNodes(
+  bundle: Bundle,
+  cluster: Cluster,
+  local: readonly LocalProcess[],
+  timeoutMs: number,
+): Promise<void> {
   const { brokers } = await describeCluster(cluster, timeoutMs)
   const voters = new Set<number>()
   const collect = async (id: number, via: number): Promise<void> => {
+    const state = local.find((node) => node.id === id)?.process ?? 'running'
+    if (state !== 'running') return void bundle.missing.push({ part: `node ${id}`, reason: `it is ${state}.` })
     const report = await bundle.attempt(`node ${id}`, () => fetchNodeReport(cluster, id, via, timeoutMs))
     if (report === undefined) return
     addReport(bundle, id, report)

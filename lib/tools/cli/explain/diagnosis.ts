@@ -6,6 +6,7 @@ import { problemsOf } from '../../../common/partition-problems.ts'
 import type { Style } from '../shared/output.ts'
 import { fencingReason, idList, sorted } from '../../../client/admin/history-text.ts'
 import { describeStall } from './stalls.ts'
+import type { Assessment } from '../../../common/health/assessment.ts'
 
 /** The health of a partition, worst first. */
 export type Health = 'offline' | 'underMinIsr' | 'underReplicated' | 'healthy'
@@ -24,6 +25,7 @@ export interface Diagnosis {
 export interface TextContext {
   readonly topic: string
   readonly stalledReplicas?: readonly ReplicaStall[]
+  readonly nodes: Assessment['nodes']
   /** The command that starts a node, if it is a node of a local cluster. */
   startCommand(id: number): string | undefined
   formatTime(timestamp: number): string
@@ -67,13 +69,23 @@ export function diagnose(
       return { health, style: stalls.length > 0 ? 'yellow' : 'green', text, advice: causes }
     case 'underReplicated': {
       const effect = 'Reads and writes work, but the partition tolerates fewer failures than it should.'
-      return { health, style: 'yellow', text, advice: [...causes, effect, ...startAdvice(outOfSync, brokers, context)] }
+      return {
+        health,
+        style: 'yellow',
+        text,
+        advice: [...causes, effect, ...startAdvice(outOfSync, replicas ?? [], brokers, context)],
+      }
     }
     case 'underMinIsr': {
       const established = (replicas?.length ?? 0) - (addingReplicas?.length ?? 0)
       const [have, need] = [isr?.length ?? 0, Math.min(minInsyncReplicas, established)]
       const effect = `Writes with acks=all are rejected: min.insync.replicas requires ${need} in-sync replicas, but there ${have === 1 ? 'is' : 'are'} ${have}. Acknowledged records can be read.`
-      return { health, style: 'red', text, advice: [...causes, effect, ...startAdvice(outOfSync, brokers, context)] }
+      return {
+        health,
+        style: 'red',
+        text,
+        advice: [...causes, effect, ...startAdvice(outOfSync, replicas ?? [], brokers, context)],
+      }
     }
     case 'offline':
       return { health, style: 'red', text, advice: [...causes, ...offlineAdvice(partition, brokers, context)] }
@@ -115,16 +127,25 @@ function describeReplica(
   return `Node ${id} ${is} alive${since}, but is out of sync: it is catching up, or cannot keep up. Its log may show why.${complete}`
 }
 
-function commandsFor(ids: readonly number[], context: TextContext): string {
+/** Returns the step that brings nodes back. A fenced node may be running, and starting it would then do nothing. */
+function revival(ids: readonly number[], names: string, context: TextContext): string {
+  const isDead = (id: number): boolean => (context.nodes.find((node) => node.id === id)?.state ?? 'dead') === 'dead'
+  if (!ids.every(isDead)) return `resolve the problems of ${names}`
   const commands = ids.map((id) => context.startCommand(id)).filter((command) => command !== undefined)
-  return commands.length === 0 ? '' : ` (${commands.join('; ')})`
+  return `start ${names}${commands.length === 0 ? '' : ` (${commands.join('; ')})`}`
 }
 
-function startAdvice(ids: readonly number[], brokers: readonly CurrentBroker[], context: TextContext): string[] {
+function startAdvice(
+  ids: readonly number[],
+  replicas: readonly number[],
+  brokers: readonly CurrentBroker[],
+  context: TextContext,
+): string[] {
   const down = ids.filter((id) => brokers.find(({ brokerId }) => brokerId === id)?.state !== 'alive')
   if (down.length === 0) return []
+  const hasSpare = context.nodes.some(({ id, state }) => state === 'running' && !replicas.includes(id))
   return [
-    `To do: start ${nodeNames(down)}${commandsFor(down, context)}, or move the replicas to other brokers (samsa reassign).`,
+    `To do: ${revival(down, nodeNames(down), context)}${hasSpare ? ', or move the replicas to other brokers (samsa reassign)' : ''}.`,
   ]
 }
 
@@ -146,11 +167,11 @@ function offlineAdvice(
   const candidates = complete.length > 0 ? complete : down
   const isLossCertain = candidates.length === 0
   const oneOf = (ids: readonly number[]): string => (ids.length === 1 ? nodeNames(ids) : `one of ${nodeNames(ids)}`)
-  const start = `To do: start ${oneOf(candidates)}${commandsFor(candidates, context)}`
+  const start = `To do: ${revival(candidates, oneOf(candidates), context)}`
   const remedy = isLossCertain
     ? 'The only replica has started without its previous data directory. If that directory still exists, restore it and restart the node first.'
     : complete.length === 0
-      ? `To do: start ${nodeNames(down)}${commandsFor(down, context)}. No replica is known to hold all acknowledged records, so the controller waits to compare their logs.`
+      ? `To do: ${revival(down, nodeNames(down), context)}. No replica is known to hold all acknowledged records, so the controller waits to compare their logs.`
       : `${start}. ${complete.length === 1 ? 'It' : 'The first one'} becomes leader, and nothing is lost.`
   const others = replicas.filter((id) => !complete.includes(id) && isAlive(id))
   const unclean = `samsa leader elect --unclean --topics ${context.topic} --partition ${partition}`

@@ -8,20 +8,23 @@ import {
   type TopicHistory,
 } from '../../../client/admin/history.ts'
 import { describeEvents } from '../../../client/admin/history-text.ts'
-import { describeSlowness } from '../../../client/admin/health.ts'
-import { listQuarantine } from '../../../client/admin/quarantine.ts'
-import { describeQuorum } from '../../../client/admin/quorum.ts'
 import { listStalledReplicas } from '../../../client/admin/stalled-replicas.ts'
-import { bootstrapOf, withCluster } from '../shared/with-cluster.ts'
 import { exit, Failure, failureOf, usageFailure } from '../../common/failure.ts'
 import { dirFlag } from '../../local-cluster/cluster-files.ts'
-import { describeDownNode, downNodes } from '../../local-cluster/readiness.ts'
 import { print, printJson, say, type Style, styled } from '../shared/output.ts'
 import { clockTime, localDay, plural, ranges } from '../../../common/quantities.ts'
 import { quarantineWarnings } from '../../../common/quarantine-text.ts'
 import type { TopicOrPartition } from '../shared/parsers.ts'
 import { diagnose, type Health, healthOf, stallsOf, type TextContext } from './diagnosis.ts'
 import { describeLongTransaction, longTransactions } from './open-transactions.ts'
+import { withHealth } from '../../../client/health/collector.ts'
+import { localProcesses } from '../../local-cluster/local-processes.ts'
+import { clusterFlagsOf, problemLines, warningLines } from '../shared/health-text.ts'
+import { resolveTarget } from '../target/resolve.ts'
+import { withDiagnosedCluster } from '../shared/with-cluster.ts'
+import type { Assessment } from '../../../common/health/assessment.ts'
+import type { Problem } from '../../../common/health/problem.ts'
+import type { Warning } from '../../../common/health/warning.ts'
 
 /** The maximum number of unhealthy partitions that are described individually. */
 const maxProblems = 10
@@ -45,41 +48,52 @@ export async function explain(
 
 /** Prints the events, oldest first, and a diagnosis. */
 async function explainTopic({ topic, partition }: TopicOrPartition, flags: ExplainFlags): Promise<void> {
-  const { state } = await bootstrapOf(flags)
+  const target = await resolveTarget(flags)
+  const local = await localProcesses(target.state)
   const startCommand = (id: number): string | undefined =>
-    state?.nodes.some((node) => node.id === id) === true ? `samsa chaos start ${id}${dirFlag(flags.dir)}` : undefined
-  return withCluster(flags, async (cluster, timeoutMs) => {
+    local.some((node) => node.id === id) ? `samsa chaos start ${id}${dirFlag(flags.dir)}` : undefined
+  return withDiagnosedCluster(flags, async (cluster, timeoutMs) => {
     const since = flags.since ?? -1
-    const history = await describeHistory(cluster, { topic, partition, since, maxEvents: flags.max }, timeoutMs).catch(
-      (error: unknown) => {
+    const query = { topic, partition, since, maxEvents: flags.max }
+    const options = { timeoutMs, requiredFetch: 'recent', local } as const
+    const { health, nodes, history } = await withHealth(cluster, options, async (observation) => ({
+      ...observation,
+      history: await describeHistory(observation.client ?? cluster, query, timeoutMs).catch((error: unknown) => {
         throw historyFailure(topic, error)
-      },
-    )
-    // Without a majority of the voters, the response may be stale.
-    const isCurrent = await describeQuorum(cluster, 0).then(
-      () => true,
-      () => false,
-    )
+      }),
+    }))
+    const { isCurrent } = health
     const transactions = isCurrent ? await longTransactions(cluster, { topic, partition }) : []
-    const quarantine = (await listQuarantine(cluster).catch(() => [])).filter(
-      (log) => log.topic === topic && log.partition === (partition ?? log.partition),
-    )
+    const quarantine = nodes
+      .flatMap((node) => node.quarantine)
+      .filter((log) => log.topic === topic && log.partition === (partition ?? log.partition))
     const leaders = history.partitions.map((current) => current.state.leader ?? -1).filter((leader) => leader >= 0)
     const stalledReplicas = (await listStalledReplicas(cluster, topic, leaders)).filter(
       (stall) => stall.partition === (partition ?? stall.partition),
     )
     const replicas = new Set(history.partitions.flatMap((current) => current.state.replicas ?? []))
-    const problems = (await describeSlowness(cluster)).filter(({ nodes }) => nodes.every((id) => replicas.has(id)))
-    const context = { topic, stalledReplicas, startCommand, formatTime: clockTime }
+    const isRelevant = ({ nodes: ids }: Problem | Warning): boolean => ids.some((id) => replicas.has(id) || !isCurrent)
+    const problems = health.problems.filter(isRelevant)
+    const context = { topic, stalledReplicas, nodes: health.nodes, startCommand, formatTime: clockTime }
     if (flags.json === true)
-      printJson({ ...toJson(topic, history, context), isCurrent, transactions, quarantine, stalledReplicas, problems })
+      printJson({
+        ...toJson(topic, history, context),
+        isCurrent,
+        transactions,
+        quarantine,
+        stalledReplicas,
+        problems,
+        health,
+      })
     else {
       show(topic, history, since, context, isCurrent)
-      for (const { message } of problems) print(styled(message, 'yellow'))
+      const [clusterFlags, warnings] = [clusterFlagsOf(target), health.warnings?.filter(isRelevant) ?? null]
+      for (const line of problemLines(problems, clusterFlags)) print(line)
+      for (const line of warningLines({ ...health, warnings }, clusterFlags)) print(line)
       for (const line of transactions.flatMap(describeLongTransaction)) print(line)
       for (const line of quarantineWarnings(quarantine)) print(styled(line, 'yellow'))
     }
-    if (!isCurrent && flags.json !== true) await warnOutdated(history, flags)
+    if (!isCurrent && flags.json !== true) warnOutdated(history, health)
   })
 }
 
@@ -91,17 +105,11 @@ function historyFailure(topic: string, error: unknown): Failure {
     : failureOf(error, topic)
 }
 
-async function warnOutdated({ answeredBy }: TopicHistory, flags: ExplainFlags): Promise<void> {
-  const { state } = await bootstrapOf(flags)
-  const down = state === undefined ? [] : await downNodes(state)
-  say(
-    styled(
-      `\nA majority of the voters is not responding. This is the last state known to ${answeredBy}, and no leader can change until a majority is available.`,
-      'red',
-      process.stderr,
-    ),
-  )
-  for (const node of down) say(`  ${describeDownNode(node, flags.dir)}`)
+function warnOutdated({ answeredBy }: TopicHistory, { problems }: Assessment): void {
+  const text = problems.some(({ kind }) => kind === 'noController')
+    ? `A majority of the voters is not responding. This is the last state known to ${answeredBy}, and no leader can change until a majority is available.`
+    : `The state of the quorum is unknown. This is the last state known to ${answeredBy}.`
+  say(styled(`\n${text}`, 'red', process.stderr))
 }
 
 function show(topic: string, history: TopicHistory, since: number, context: TextContext, isCurrent: boolean): void {
@@ -159,7 +167,7 @@ function diagnosisText(history: TopicHistory, context: TextContext, isCurrent: b
   const { partitions, minInsyncReplicas } = history
   const [only] = partitions
   const now = isCurrent ? 'Now' : 'Last known'
-  // Advice based on stale state would be misleading, so `warnOutdated` prints its own instead.
+  // Advice based on stale state would be misleading, so only the problems of the nodes have any.
   const lines = (some: readonly CurrentPartition[], prefix: string | undefined) =>
     diagnosisLines(some, history, context, prefix, isCurrent)
   if (partitions.length === 1 && only !== undefined) return lines([only], `${now}: `).join('\n')

@@ -6,11 +6,11 @@ import { duration } from '../../../common/quantities.ts'
 import type { ClientFlags } from '../shared/base-command.ts'
 import { groupFailure } from '../shared/group-failure.ts'
 import { print, printJson, say, styled } from '../shared/output.ts'
-import { withCluster } from '../shared/with-cluster.ts'
+import { withDiagnosedCluster } from '../shared/with-cluster.ts'
 
 /** Prints the findings, most important first. The exit code is 0 regardless of the findings. */
 export async function explainGroupCommand(groupId: string, flags: ClientFlags): Promise<void> {
-  return withCluster(flags, async (cluster, timeoutMs) => {
+  return withDiagnosedCluster(flags, async (cluster, timeoutMs) => {
     const onWatch = (): void => say(`Watching ${groupId} for up to ${duration(maxWatchMs)} …`)
     const assessment = await assessGroup(cluster, groupId, timeoutMs, onWatch).catch((error: unknown) => {
       throw groupFailure(error, groupId)

@@ -7,7 +7,6 @@ import { parseBootstrap } from '../../../client/bootstrap.ts'
 import { Cluster } from '../../../client/cluster.ts'
 import { ResponseError, ClientError, isTransient } from '../../../client/errors.ts'
 import { withUser } from '../../../client/acl-denials.ts'
-import { describeClientFault } from '../../../common/client-faults.ts'
 import { activeFaults, upToDateFirst } from '../../local-chaos/fault-injection.ts'
 import type { ClientFlags } from './base-command.ts'
 import {
@@ -22,12 +21,13 @@ import {
 import { sayFailure } from './output.ts'
 import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { bootstrapText, type ClusterState } from '../../local-cluster/cluster-state.ts'
-import { describeFullDisks } from '../../../common/health/problems.ts'
 import { queryFullDisks, hasDiskFullFault } from '../../local-cluster/full-disks.ts'
 import { runningBrokers } from '../../local-cluster/node-targets.ts'
 import { describeDownNode, downNodes } from '../../local-cluster/readiness.ts'
 import type { Clock } from '../../../common/deps.ts'
 import { resolveTarget, type Target, type TargetFlags } from '../target/resolve.ts'
+import { describeClientFault, toolClientIds } from '../../../common/client-faults.ts'
+import { describeFullDisks } from '../../../common/health/node-conditions.ts'
 
 /** Timeout for querying the active faults of the nodes. */
 const faultsMs = 300
@@ -76,11 +76,20 @@ export function parseAddresses(text: string): readonly Address[] {
   return parsed
 }
 
+/** Like `withCluster`, for a command that diagnoses the cluster. Injected client faults do not affect its requests. */
+export function withDiagnosedCluster<T>(
+  flags: ClientFlags,
+  work: (cluster: Cluster, timeoutMs: number) => Promise<T>,
+): Promise<T> {
+  return withCluster(flags, work, undefined, toolClientIds.control)
+}
+
 /** Runs `work` with a client, and closes it. `clock` replaces the client's clock. Throws Failure. */
 export async function withCluster<T>(
   flags: ClientFlags,
   work: (cluster: Cluster, timeoutMs: number) => Promise<T>,
   clock?: Clock,
+  clientId = 'samsa-cli',
 ): Promise<T> {
   const { addresses, origin, state, credentials } = await bootstrapOf(flags)
   if (state !== undefined && addresses === '')
@@ -92,7 +101,7 @@ export async function withCluster<T>(
   const timeoutMs = Math.ceil(flags.timeout * 1000)
   const options = {
     bootstrap: parseAddresses(addresses),
-    clientId: 'samsa-cli',
+    clientId,
     connectTimeoutMs: Math.min(10_000, timeoutMs),
     requestTimeoutMs: Math.max(1000, timeoutMs),
   }

@@ -24,8 +24,8 @@ export const declareStatus = (program: CliCommand) =>
     .examples('samsa status --json', 'samsa status --bootstrap 127.0.0.1:9092')
     .note(
       'This command exits with 0 if all nodes are running and the quorum has a leader, and with 3 otherwise.',
-      'It exits with 1 if all nodes are running, but a node or a link is slow.',
-      'With --bootstrap, it also exits with 1 if a disk is full or a partition is not fully replicated.',
+      'It exits with 1 if all nodes are running, but a node or a link is slow, a disk is full, or files are missing.',
+      'With --bootstrap, it exits with 1 for every other problem too, such as a partition that is not fully replicated.',
     )
 
 export type StatusFlags = FlagsOf<typeof declareStatus>

@@ -5,27 +5,26 @@ import { nodeNames } from '../../../common/enumeration.ts'
 import { quarantineWarnings } from '../../../common/quarantine-text.ts'
 import { requireState, webUiUrl } from '../../local-cluster/cluster-state.ts'
 import { exit } from '../../common/failure.ts'
-import { type ClusterView, type Condition, type NodeView, viewCluster } from './cluster-view.ts'
+import { type ClusterView, type NodeView, viewCluster } from './cluster-view.ts'
 import type { DurabilityLevel } from '../../local-cluster/durability.ts'
-import { describeFault } from '../../local-chaos/fault-injection.ts'
-import { isSlowness } from '../../../common/health/problem.ts'
-import { describeFullDisks } from '../../../common/health/problems.ts'
 import { hasDiskFullFault } from '../../local-cluster/full-disks.ts'
 import { describeLackingTopic } from '../../local-cluster/internal-topics.ts'
 import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { bytes, duration, plural } from '../../../common/quantities.ts'
-import { fittingTable, print, printJson, styled, type Style, terminalWidth } from '../shared/output.ts'
+import { fittingTable, print, printJson, styled, terminalWidth } from '../shared/output.ts'
 import { renewalDays } from '../../local-cluster/security-files.ts'
 import type { PartitionSummary } from '../shared/partition-summary.ts'
 import { remoteStatus } from './remote-status.ts'
-import { describeDownNode } from '../../local-cluster/readiness.ts'
 import { storeNotes } from './store-notes.ts'
-import { exitCodeOfWarnings, warningLines } from './warnings.ts'
 import { withCheckedTarget } from '../target/checks.ts'
 import { resolveTarget } from '../target/resolve.ts'
 import { outdatedWarnings } from '../../local-cluster/builds.ts'
+import { problemLines, stateCell, warningLines } from '../shared/health-text.ts'
+import { exitCodeOfWarnings } from './shared-view.ts'
+import { isSlowness, type Problem } from '../../../common/health/problem.ts'
+import { describeFullDisks } from '../../../common/health/node-conditions.ts'
 
-/** Shows every node. The exit code is 3 if a node or the quorum is down, and 1 if a node or a link is slow. */
+/** Shows every node. The exit code is 3 if a node or the quorum is down, and 1 if a node is slow or impaired. */
 export async function status(given: StatusFlags): Promise<number> {
   // For backward compatibility, a local cluster takes precedence over SAMSA_BOOTSTRAP in this command.
   const flags = { ...given, prefersLocal: true }
@@ -41,7 +40,8 @@ async function localStatus(flags: StatusFlags): Promise<number> {
   if (flags.json === true) printJson(view)
   else show(view, flags)
   if (view.quorum === null || view.nodes.some((node) => node.state !== 'running')) return exit.unreachable
-  return view.findings.some(isSlowness) ? exit.failed : exitCodeOfWarnings(view.warnings, flags)
+  const isImpaired = view.health.nodes.some(({ state }) => state === 'impaired')
+  return isImpaired || view.findings.some(isSlowness) ? exit.failed : exitCodeOfWarnings(view.warnings, flags)
 }
 
 function show(view: ClusterView, { wide }: StatusFlags): void {
@@ -53,35 +53,37 @@ function show(view: ClusterView, { wide }: StatusFlags): void {
   print(quorumLine(view))
   if (partitions !== null) {
     const counts = [plural(partitions.topics, 'topic'), plural(partitions.partitions, 'partition')]
-    print(`Data: ${[...counts, ...problemsOf(partitions)].join(', ')}`)
+    print(
+      `Data${view.health.isCurrent ? '' : ' (last known state)'}: ${[...counts, ...problemsOf(partitions)].join(', ')}`,
+    )
   }
   if (durability !== null) print(`Durability: ${durabilityLine(durability)}`)
-  // The other problems have their own places in this layout.
-  for (const problem of view.findings)
-    if (isSlowness(problem) || problem.kind === 'fork' || problem.kind === 'missingFiles')
-      print(styled(problem.message, 'red'))
   for (const warning of outdatedWarnings(view.outdatedNodes, dir)) print(styled(warning, 'yellow'))
   for (const warning of warningsOf(view)) print(warning)
-  if (view.quorum !== null) for (const line of warningLines(view.warnings, dirFlag(dir))) print(line)
+  for (const line of warningLines(view.health, dirFlag(dir))) print(line)
   print('')
-  print(fittingTable(spareColumns, columns, nodes.map(row), wide === true ? Infinity : terminalWidth()))
-  const faulty = nodes.filter(({ faults }) => faults !== null && faults.length > 0)
-  for (const { id, faults } of faulty)
-    print(
-      styled(
-        `Node ${id} has faults injected by "samsa chaos": ${(faults ?? []).map(describeFault).join('; ')}.`,
-        'yellow',
-      ),
-    )
-  const down = nodes.filter(({ state }) => state === 'dead' || state === 'stopped').map(({ id }) => id)
-  const full = describeFullDisks(fullDisks(view), down)
-  if (full !== undefined) print(styled(full, 'red'))
-  if (faulty.length > 0) print(`Remove the faults with "samsa chaos heal${dirFlag(dir)}".`)
-  const advice = nodes.flatMap(({ id, state }) =>
-    state === 'running' || state === 'unresponsive' ? [] : [describeDownNode({ id, state }, dir)],
+  print(
+    fittingTable(
+      spareColumns,
+      columns,
+      nodes.map((node) => row(node, view)),
+      wide === true ? Infinity : terminalWidth(),
+    ),
   )
-  if (advice.length > 0) print(`\n${advice.join('\n')}`)
-  if (down.length > 1) print(`Start all of them with "samsa up${dirFlag(dir)}".`)
+  const lines = problemLines(nodeProblems(view), dirFlag(dir))
+  if (lines.length > 0) print(`\n${lines.join('\n')}`)
+}
+
+/** Returns the problems that have no other place in the layout. Local nodes share a disk, so it is reported once. */
+function nodeProblems(view: ClusterView): readonly Problem[] {
+  const full = fullDisks(view)
+  const down = view.health.nodes.filter(({ state }) => state === 'dead').map(({ id }) => id)
+  return view.findings.flatMap((problem) => {
+    const [id] = problem.nodes
+    if (id === undefined) return problem.kind === 'unobserved' ? problem : []
+    if (problem.kind !== 'diskFull' || !full.includes(id)) return problem
+    return id === full[0] ? { ...problem, message: describeFullDisks(full, down) ?? '' } : []
+  })
 }
 
 function warningsOf({ dir, nodes, lackingTopics, ignoringAcls, quarantine, stores }: ClusterView): readonly string[] {
@@ -128,14 +130,6 @@ function quorumLine(view: ClusterView): string {
   return `Quorum: ${styled(why, 'red')}${nodesText}. Metadata cannot change.`
 }
 
-const colours: Readonly<Record<Condition, Style>> = {
-  running: 'green',
-  unresponsive: 'yellow',
-  paused: 'yellow',
-  stopped: 'dim',
-  dead: 'red',
-}
-
 const columns = [
   ...['NODE', 'STATE', 'ADDRESS', 'ROLES', 'QUORUM', 'METADATA', 'LAG'],
   ...['LEADERS', 'REPLICAS', 'PID', 'UPTIME', 'MEMORY'],
@@ -143,11 +137,10 @@ const columns = [
 /** The columns to drop on a narrow terminal, in this order. */
 const spareColumns = ['METADATA', 'ROLES', 'MEMORY', 'UPTIME', 'PID']
 
-function row(node: NodeView): readonly (string | number)[] {
-  const state = node.state === 'running' && node.fenced === true ? 'fenced' : node.state
+function row(node: NodeView, { health }: ClusterView): readonly (string | number)[] {
   return [
     node.id,
-    styled(state, state === 'fenced' ? 'yellow' : colours[node.state]),
+    node.state === 'paused' || node.state === 'stopped' ? styled(node.state, 'yellow') : stateCell(health, node.id),
     formatAddress({ host: node.host, port: node.port ?? node.peerPort }),
     node.roles.join(','),
     node.quorumRole ?? '-',

@@ -1,6 +1,6 @@
 /** The lines of `samsa status` about the stores: an upgrade that is not finalized and a migration. */
-import type { StoreEntry } from '../../../client/admin/stores.ts'
 import { bytes } from '../../../common/quantities.ts'
+import type { StoreEntry } from '../../../common/health/facts.ts'
 
 /** Returns the upgrade and migration notes, if there are any. `flags` is appended to the suggested command. */
 export function storeNotes(stores: readonly StoreEntry[], flags: string): readonly string[] {

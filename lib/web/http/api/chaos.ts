@@ -40,7 +40,8 @@ function chaosArguments(request: v.InferOutput<typeof command>): readonly string
   const words = [action, ...nodes.map(String)]
   for (const [field, option, unit] of fields) {
     if (request[field] === undefined) continue
-    if (!options.includes(option)) throw new HttpFailure(400, 'INVALID_REQUEST', `The action "${action}" has no field "${field}".`)
+    if (!options.includes(option))
+      throw new HttpFailure(400, 'INVALID_REQUEST', `The action "${action}" has no field "${field}".`)
     words.push(...(option === 'by' ? [] : [`--${option}`]), `${request[field]}${unit}`)
   }
   // Do not wait, because the web UI shows when the node is ready.

@@ -1,21 +1,17 @@
 /** `/api/cluster`: the cluster's nodes and its controller quorum. */
 import { Hono } from 'hono'
-import { describeFaults } from '../../../client/admin/faults.ts'
-import { collectHealth } from '../../../client/admin/health.ts'
 import type { BrokerHealth } from '../../../common/health/reports.ts'
 import { listQuarantine } from '../../../client/admin/quarantine.ts'
 import { describeQuorum, type QuorumDescription, type QuorumReplica } from '../../../client/admin/quorum.ts'
 import { describeCluster } from '../../../client/admin/topics.ts'
-import type { Cluster } from '../../../client/cluster.ts'
 import { isTransient } from '../../../client/errors.ts'
 import type { Fault } from '../../../common/faults.ts'
 import type { NodeId } from '../../../common/ids.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import type { ChaosNews, HttpOptions } from '../types.ts'
 import { listForks } from '../../../client/admin/forks.ts'
-
-/** The timeout for querying a node's injected faults and its verdicts. */
-const faultsMs = 300
+import type { HealthWatch } from '../live/health-watch.ts'
+import type { NodeFacts } from '../../../common/health/facts.ts'
 
 /** The timeout for describing the quorum, so that an election does not delay the rest of the response. */
 const quorumMs = 500
@@ -55,8 +51,12 @@ export interface ClusterView {
     | null
 }
 
-/** Reads the cluster's state. Throws ResponseError and ClientError. */
-export async function clusterView({ node }: HttpOptions, kafka: Kafka): Promise<ClusterView> {
+/** Reads the metadata, and adds the faults and verdicts of `observed`. Throws ResponseError and ClientError. */
+export async function clusterView(
+  { node }: HttpOptions,
+  kafka: Kafka,
+  observed: readonly NodeFacts[],
+): Promise<ClusterView> {
   const { cluster } = kafka
   let isQuorumUnavailable = false
   const [{ clusterId, brokers }, quorum] = await Promise.all([
@@ -66,25 +66,19 @@ export async function clusterView({ node }: HttpOptions, kafka: Kafka): Promise<
       .catch((error: unknown) => void (isQuorumUnavailable = isTransient(error))),
   ])
   const pages = node?.pages()
-  // `samsa http` may serve Apache Kafka, which would close a connection at each poll.
-  const verdicts = node === undefined ? [] : collectHealth(cluster, brokers, faultsMs)
-  const faults =
-    node?.chaos === undefined
-      ? []
-      : await Promise.all(brokers.map(async ({ id, fenced }) => (fenced ? [] : fetchFaults(cluster, id))))
   return {
     at: kafka.deps.clock.now(),
     clusterId,
-    nodes: brokers.map(({ id, host, port, rack, fenced }, index) => ({
+    nodes: brokers.map(({ id, host, port, rack, fenced }) => ({
       id,
       host,
       port,
       rack,
       fenced,
       page: pages?.get(id) ?? null,
-      faults: faults[index] ?? [],
+      faults: observed.find((facts) => facts.id === id)?.faults ?? [],
     })),
-    verdicts: await verdicts,
+    verdicts: observed.flatMap(({ verdicts }) => verdicts ?? []),
     chaosRun: (await node?.chaosNews()) ?? null,
     isQuorumUnavailable,
     quorum:
@@ -100,15 +94,13 @@ export async function clusterView({ node }: HttpOptions, kafka: Kafka): Promise<
   }
 }
 
-/** Returns a node's injected faults, or none if it does not respond. The web UI shows such a node as unresponsive. */
-async function fetchFaults(cluster: Cluster, id: NodeId): Promise<readonly Fault[]> {
-  return Promise.race([describeFaults(cluster, id).catch(() => []), cluster.delay(faultsMs).then(() => [])])
-}
-
-/** Creates the `/cluster`, `/forks` and `/quarantine` routes. */
-export function clusterRoutes(options: HttpOptions, kafka: Kafka): Hono {
+/** Creates the `/cluster`, `/health`, `/forks` and `/quarantine` routes. */
+export function clusterRoutes(options: HttpOptions, kafka: Kafka, watch: HealthWatch): Hono {
   const routes = new Hono()
-  routes.get('/cluster', async (context) => context.json(await clusterView(options, kafka)))
+  routes.get('/cluster', async (context) =>
+    context.json(await clusterView(options, kafka, (await watch.collect()).nodes)),
+  )
+  routes.get('/health', async (context) => context.json((await watch.collect()).health))
   routes.get('/quarantine', async (context) => context.json({ logs: await listQuarantine(kafka.cluster) }))
   routes.get('/forks', async (context) => {
     // A forked node serves no Kafka requests, so its own web UI reads the fork message directly from the node.

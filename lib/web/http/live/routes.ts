@@ -14,6 +14,8 @@ import { GroupProgress } from './group-progress.ts'
 import { PartitionHealthReader } from './partition-health.ts'
 import { PartitionMetricsReader, type WatchedTopic } from './partition-metrics.ts'
 import type { Topology } from './topology.ts'
+import type { HealthWatch } from './health-watch.ts'
+import type { NodeFacts } from '../../../common/health/facts.ts'
 
 const parameters = v.object({
   health: v.optional(v.string()),
@@ -34,7 +36,13 @@ const heartbeatMs: Millis = 1000
 const maxPartitions = 1000
 
 /** Creates the `/live` route. */
-export function liveRoutes(options: HttpOptions, kafka: Kafka, topology: Topology, streams: StreamDeps): Hono {
+export function liveRoutes(
+  options: HttpOptions,
+  kafka: Kafka,
+  topology: Topology,
+  watch: HealthWatch,
+  streams: StreamDeps,
+): Hono {
   const routes = new Hono()
   const health = new PartitionHealthReader(topology, kafka.deps.clock)
   routes.get('/live', (context) => {
@@ -44,11 +52,23 @@ export function liveRoutes(options: HttpOptions, kafka: Kafka, topology: Topolog
     return streamed(context, streams, async (write, ended) => {
       const repeat = (event: string, intervalMs: Millis, send: () => Promise<unknown>): Promise<void> =>
         sendPeriodically(kafka, { event, intervalMs, write, ended }, send)
+      // A hung node delays a collection, so the `cluster` events use the previous one and do not wait.
+      let observed: readonly NodeFacts[] = []
+      const assess = async () => {
+        const observation = await watch.recent()
+        observed = observation.nodes
+        return { ...observation.health, at: kafka.deps.clock.now() }
+      }
       const parts = [
+        repeat(
+          'assessment',
+          healthMs,
+          params.health === undefined ? assess : changes(kafka, write, 'assessment', assess, Infinity),
+        ),
         repeat(
           'cluster',
           clusterMs,
-          changes(kafka, write, 'cluster', () => clusterView(options, kafka)),
+          changes(kafka, write, 'cluster', () => clusterView(options, kafka, observed)),
         ),
       ]
       if (params.health !== undefined) {

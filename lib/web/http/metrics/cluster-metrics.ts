@@ -5,18 +5,19 @@
 import { groupLags, type GroupLag, totalLag } from '../../../client/admin/lag.ts'
 import { partitionBounds, type PartitionBounds } from '../../../client/admin/group-offsets.ts'
 import { listGroups } from '../../../client/admin/groups.ts'
-import type { PartitionDescription } from '../../../client/admin/partitions.ts'
 import type { NamedPartition } from '../../../client/topic-partition.ts'
 import type { NodeId } from '../../../common/ids.ts'
 import type { DeliveryActivity } from '../../../common/share-groups.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import type { Topology } from '../live/topology.ts'
 import type { MetricFamily, Sample } from '../../../common/metric-families.ts'
+import { problemsOf } from '../../../common/partition-problems.ts'
+import type { TopicWithAdding } from '../types.ts'
 
 /** The maximum number of partitions per ListOffsets request. */
 const pageSize = 1000
 
-type Partition = NamedPartition & PartitionDescription
+type Partition = NamedPartition & TopicWithAdding['partitions'][number]
 
 /**
  * Collects the metrics, limited to what `nodeId` leads and coordinates if given. Throws ResponseError and ClientError.
@@ -60,8 +61,8 @@ function topicFamilies(partitions: readonly Partition[], bounds: readonly Partit
     gauge('leader', 'Broker that leads the partition.', ({ leader }) => leader),
     gauge('replicas', 'Number of replicas of the partition.', ({ replicas }) => replicas.length),
     gauge('in_sync_replica', 'Number of in-sync replicas of the partition.', ({ isr }) => isr.length),
-    gauge('under_replicated_partition', '1 if the partition is under-replicated, otherwise 0.', ({ isr, replicas }) =>
-      isr.length < replicas.length ? 1 : 0,
+    gauge('under_replicated_partition', '1 if the partition is under-replicated, otherwise 0.', (partition) =>
+      Number(problemsOf({ adding: [], ...partition }, 1).underReplicated),
     ),
     offsets('current_offset', 'High watermark of the partition.', ({ end }) => end),
     offsets('oldest_offset', 'Log start offset of the partition.', ({ start }) => start),

@@ -8,17 +8,41 @@ import type { HttpOptions } from '../types.ts'
 import { streamed, type StreamDeps } from '../stream.ts'
 import { clusterMetrics } from './cluster-metrics.ts'
 import { metricsText, metricsType, single } from '../../../common/metric-families.ts'
+import type { HealthWatch } from '../live/health-watch.ts'
+import { withTimeLimit } from '../../../client/time-limit.ts'
+import { assessmentMetrics } from './assessment-metrics.ts'
+
+/** Prometheus's default timeout. A node waits for the network during at most half of a scrape's timeout. */
+const defaultScrapeSeconds = 10
+const maxScrapeSeconds = 3600
 
 /** Creates the `/metrics` route. */
-export function metricsRoutes({ node }: HttpOptions, kafka: Kafka, topology: Topology, streams: StreamDeps): Hono {
+export function metricsRoutes(
+  { node }: HttpOptions,
+  kafka: Kafka,
+  topology: Topology,
+  watch: HealthWatch,
+  streams: StreamDeps,
+): Hono {
   const routes = new Hono()
   routes.get('/metrics', async (context) => {
+    const scrapeSeconds = Number(context.req.header('X-Prometheus-Scrape-Timeout-Seconds'))
+    // `samsa http` has no metrics of its own that the wait could delay.
+    const limitMs =
+      node === undefined
+        ? Infinity
+        : ((scrapeSeconds > 0 ? Math.min(scrapeSeconds, maxScrapeSeconds) : defaultScrapeSeconds) * 1000) / 2
+    const fromNetwork = <T>(work: Promise<T>): Promise<T | undefined> =>
+      withTimeLimit(kafka.deps.clock, limitMs, 'no response', work).catch((error: unknown) => {
+        // If the cluster is unreachable, still serve the node's own metrics, which matter most in that situation.
+        if (node === undefined || failureOf(error) === undefined) throw error
+        return undefined
+      })
     const own = (await node?.metrics()) ?? []
-    const shared = await clusterMetrics(kafka, topology, node?.nodeId).catch((error: unknown) => {
-      // If the cluster is unreachable, still serve the node's own metrics, which matter most in that situation.
-      if (node === undefined || failureOf(error) === undefined) throw error
-      return undefined
-    })
+    const [shared, observation] = await Promise.all([
+      fromNetwork(clusterMetrics(kafka, topology, node?.nodeId)),
+      fromNetwork(watch.recent()),
+    ])
     const up = single(
       'samsa_cluster_up',
       'gauge',
@@ -27,7 +51,7 @@ export function metricsRoutes({ node }: HttpOptions, kafka: Kafka, topology: Top
     )
     context.header('Content-Type', metricsType)
     return streamed(context, streams, async (write) => {
-      for (const text of metricsText([...own, up, ...(shared ?? [])])) {
+      for (const text of metricsText([...own, up, ...assessmentMetrics(observation?.health), ...(shared ?? [])])) {
         await write(text)
         // A write to a fast client resolves without returning to the event loop.
         await nextTurn()

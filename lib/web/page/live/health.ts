@@ -1,46 +1,41 @@
-/** Rates the health of the cluster from a snapshot. */
-import { isOutage, type Problem } from '../../../common/health/problem.ts'
-import { healthProblems } from '../../../common/health/problems.ts'
-import { faultText } from './moments.ts'
+/** The words and colours for the server's assessment of the cluster. */
+import type { Assessment } from '../../../common/health/assessment.ts'
+import type { NodeState } from '../../../common/health/node-conditions.ts'
+import { isOutage } from '../../../common/health/problem.ts'
 import type { Picture } from './picture.ts'
 
-/** An election normally takes less time than this. */
-const electionMs = 4000
-
-/** The health of the cluster, with a phrase for each problem, worst first. */
-export interface ClusterHealth {
+interface Look {
   readonly tone: 'good' | 'warn' | 'bad' | 'plain'
-  readonly label: 'Healthy' | 'Degraded' | 'Outage' | 'Unknown'
-  readonly problems: readonly string[]
+  readonly label: string
 }
 
-/** The health while no node is responding. */
-export const unknownHealth: ClusterHealth = { tone: 'plain', label: 'Unknown', problems: [] }
-
-/** Applies the health model to a snapshot. */
-export function problemsIn({ at, cluster, health, quorumLostAt }: Picture): readonly Problem[] {
-  return healthProblems({
-    noController: quorumLostAt !== undefined && at - quorumLostAt >= electionMs ? 'none is responding' : undefined,
-    fenced: cluster?.nodes.filter(({ fenced }) => fenced).map(({ id }) => id) ?? [],
-    partitions: health && { underMinIsr: 0, ...health },
-    reports: cluster?.verdicts ?? [],
-  })
+const ratings: Readonly<Record<Assessment['rating'], Look>> = {
+  healthy: { tone: 'good', label: 'Healthy' },
+  degraded: { tone: 'warn', label: 'Degraded' },
+  outage: { tone: 'bad', label: 'Outage' },
+  unknown: { tone: 'plain', label: 'Unknown' },
 }
 
-/** Rates the cluster. An outage means that some partitions or the metadata cannot be written. */
-export function healthOf(picture: Picture): ClusterHealth {
-  const { cluster, health } = picture
-  if (cluster === undefined || health === undefined) return unknownHealth
-  const found = problemsIn(picture)
-  const outages = found.filter(isOutage)
-  const problems = [
-    ...[...outages, ...found.filter((problem) => !isOutage(problem))].map(({ summary }) => summary),
-    ...cluster.nodes.flatMap(({ id, faults }) =>
-      faults.length > 0 ? `Node ${id} has a fault: ${faultText(faults)}` : [],
-    ),
-  ]
-  if (outages.length > 0) return { tone: 'bad', label: 'Outage', problems }
-  return problems.length > 0
-    ? { tone: 'warn', label: 'Degraded', problems }
-    : { tone: 'good', label: 'Healthy', problems }
+const states: Readonly<Record<NodeState, Look>> = {
+  running: { tone: 'good', label: 'up' },
+  maintenance: { tone: 'warn', label: 'in maintenance' },
+  slow: { tone: 'warn', label: 'slow' },
+  fenced: { tone: 'warn', label: 'fenced' },
+  impaired: { tone: 'warn', label: 'impaired' },
+  unresponsive: { tone: 'bad', label: 'not responding' },
+  dead: { tone: 'bad', label: 'down' },
+  unknown: { tone: 'plain', label: 'unknown' },
+}
+
+/** Returns the rating of the cluster, with a phrase for each problem, outages first. */
+export function healthOf({ assessment }: Picture): Look & { readonly problems: readonly string[] } {
+  const { rating = 'unknown', problems = [] } = assessment ?? {}
+  const ordered = problems.toSorted((a, b) => Number(isOutage(b)) - Number(isOutage(a)))
+  return { ...ratings[rating], problems: ordered.map(({ summary }) => summary) }
+}
+
+/** Returns the state of a node. A node that has not been assessed is unknown. */
+export function nodeHealthOf({ assessment }: Picture, id: number): Look & Assessment['nodes'][number] {
+  const node = assessment?.nodes.find((candidate) => candidate.id === id) ?? { id, state: 'unknown', disk: null }
+  return { ...node, ...states[node.state] }
 }

@@ -30,7 +30,7 @@ export function momentsOf(events: readonly ClusterEvent[]): readonly Moment[] {
   return events.flatMap(({ at, kind, nodeId, count }) => {
     const partitions = plural(count, 'partition')
     const byKind: Readonly<Record<ClusterEventKind, Omit<Moment, 'at'>>> = {
-      fenced: { tone: 'bad', text: fencedText(nodeId), mark: `node ${nodeId} down` },
+      fenced: { tone: 'bad', text: fencedText(nodeId), mark: `node ${nodeId} fenced` },
       unfenced: { tone: 'good', text: `Node ${nodeId} is up.`, mark: `node ${nodeId} up` },
       controller: { tone: 'plain', text: electionText(nodeId, count), mark: 'election' },
       leads: { tone: 'plain', text: `Node ${nodeId} became the leader of ${partitions}.`, mark: 'new leaders' },

@@ -4,6 +4,7 @@ import type { PartitionHistory, TopicSummary } from '../../http/api/topics.ts'
 import type { GroupProgress } from '../../http/live/group-progress.ts'
 import type { PartitionHealth } from '../../http/live/partition-health.ts'
 import type { PartitionsEvent, PartitionMetrics } from '../../http/live/partition-metrics.ts'
+import type { Assessment } from '../../../common/health/assessment.ts'
 
 /** Lag and members of a group. */
 export type GroupView = Awaited<ReturnType<GroupProgress['read']>>
@@ -34,6 +35,7 @@ export interface FailureEvent {
 export type LiveEvent =
   | { readonly kind: 'cluster'; readonly data: ClusterView }
   | { readonly kind: 'health'; readonly data: PartitionHealth & { readonly at: number } }
+  | { readonly kind: 'assessment'; readonly data: Assessment & { readonly at: number } }
   | { readonly kind: 'topics'; readonly data: TopicsEvent }
   | { readonly kind: 'partitions'; readonly data: PartitionsEvent }
   | { readonly kind: 'group'; readonly data: GroupView }
@@ -50,6 +52,7 @@ export interface Picture {
   readonly lastQuorum: Quorum | undefined
   /** The time since which no active controller has responded. */
   readonly quorumLostAt: number | undefined
+  readonly assessment: Assessment | undefined
   readonly health: PartitionHealth | undefined
   /** The topics, keyed by name. */
   readonly topics: ReadonlyMap<string, TopicSummary> | undefined
@@ -68,6 +71,7 @@ export const emptyPicture: Picture = {
   cluster: undefined,
   lastQuorum: undefined,
   quorumLostAt: undefined,
+  assessment: undefined,
   health: undefined,
   topics: undefined,
   partitions: new Map(),
@@ -103,6 +107,8 @@ export function nextPicture(before: Picture, { kind, data }: LiveEvent): Picture
       const quorumLostAt = data.isQuorumUnavailable === true ? (before.quorumLostAt ?? at) : undefined
       return { ...picture, cluster: data, lastQuorum: data.quorum ?? before.lastQuorum, quorumLostAt }
     }
+    case 'assessment':
+      return { ...picture, assessment: data }
     case 'health':
       return { ...picture, health: data }
     case 'topics':

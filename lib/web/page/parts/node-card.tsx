@@ -1,59 +1,56 @@
 /** A card that shows a node's state, with buttons for injecting faults. */
 import { useState } from 'preact/hooks'
 import type { NodeView } from '../../http/api/cluster.ts'
-import type { PartitionMetrics } from '../../http/live/partition-metrics.ts'
 import { RequestError } from '../live/connection.ts'
-import { faultText } from '../live/moments.ts'
-import { type Picture, silenceOf } from '../live/picture.ts'
+import type { Picture } from '../live/picture.ts'
 import { store } from '../store.ts'
 import { useAction } from './action.tsx'
 import { Badge } from './badge.tsx'
 import { ChangeDialog } from './change-form.tsx'
-import { plural } from './text.ts'
+import { bytes, plural } from './text.ts'
+import { nodeHealthOf } from '../live/health.ts'
+import { faultText } from '../../../common/fault-text.ts'
+import { faultsIn, faultTable } from '../../../common/fault-table.ts'
 
 interface FaultAction {
   readonly action: string
   readonly text: string
   readonly title: string
-  readonly more?: object | undefined
+  readonly request?: object | undefined
 }
 
-const tones = { well: 'good', hurt: 'warn', out: 'bad', unknown: 'plain' } as const
+const cardStates = { good: 'well', warn: 'hurt', bad: 'out', plain: 'unknown' } as const
 
-const faultActions: readonly FaultAction[] = [
-  { action: 'kill', text: 'Kill', title: 'Kills the process immediately, like kill -9' },
-  { action: 'pause', text: 'Pause', title: 'Freezes the process while its connections stay open' },
-  { action: 'isolate', text: 'Isolate', title: 'Blocks all traffic to and from other nodes' },
-  { action: 'slow', text: 'Slow down', title: 'Delays messages to other nodes by 300 ms', more: { delayMs: 300 } },
-]
+const faultActions: readonly FaultAction[] = faultsIn('http').flatMap((action) => {
+  const { button } = faultTable[action]
+  return button === undefined ? [] : { action, ...button }
+})
 
-/** The card of one node. `shown` lists the watched partitions, the only ones whose data is current. */
+/** The card of one node. */
 export function NodeCard({
   node,
   picture,
-  shown = [],
   confirmsFaults = false,
 }: {
   readonly node: NodeView
   readonly picture: Picture
-  readonly shown?: readonly PartitionMetrics[]
   readonly confirmsFaults?: boolean
 }) {
-  const { id, fenced, faults, host, port } = node
+  const { id, faults, host, port } = node
   const { run, isBusy, problem } = useAction()
   const [asked, setAsked] = useState<FaultAction>()
   const canInjectFaults = store.connection?.canInjectFaults === true && store.shownAt === undefined
   const led = picture.health && (picture.health.leaders[id] ?? 0)
-  const isOut = fenced || (shown.length > 0 && silenceOf(picture, id) !== undefined)
-  const isKnown = store.connection?.isLost !== true || store.shownAt !== undefined
-  const state = !isKnown ? 'unknown' : isOut ? 'out' : faults.length > 0 ? 'hurt' : 'well'
+  const { state, label, disk, tone: stateTone } = nodeHealthOf(picture, id)
+  const isOut = stateTone === 'bad'
+  const hasFaults = faults.length > 0 && !isOut && state !== 'unknown'
+  const tone = hasFaults ? 'warn' : stateTone
   return (
-    <article class="card node" data-node={id} data-state={state}>
+    <article class="card node" data-node={id} data-state={cardStates[tone]}>
       <header>
         <h2>Node {id}</h2>
-        <Badge tone={tones[state]}>
-          {!isKnown ? 'unknown' : fenced ? 'down' : isOut ? 'not responding' : faultText(faults) || 'up'}
-        </Badge>
+        <Badge tone={stateTone}>{label}</Badge>
+        {hasFaults && <Badge tone="warn">{faultText(faults)}</Badge>}
         {picture.cluster?.quorum?.leaderId === id && <Badge tone="accent">controller</Badge>}
       </header>
       <p class="quiet">
@@ -61,12 +58,19 @@ export function NodeCard({
           {host}:{port}
         </span>
         {led !== undefined && (
-          <span title="Counts all topics, including internal ones">leads {plural(led, 'partition')}</span>
+          <span title="Counts all topics, including internal ones">
+            {picture.assessment?.isCurrent === true ? 'leads' : 'last known to lead'} {plural(led, 'partition')}
+          </span>
+        )}
+        {disk !== null && (
+          <span>
+            {bytes(disk.freeBytes)} of {bytes(disk.totalBytes)} free
+          </span>
         )}
       </p>
-      {canInjectFaults && isKnown && (
+      {canInjectFaults && picture.assessment !== undefined && (
         <p class="fault-actions">
-          {state !== 'well' && (
+          {(isOut || hasFaults || state === 'fenced' || state === 'slow') && (
             <button
               type="button"
               class="primary"
@@ -112,17 +116,17 @@ function Confirmation({
   return <ChangeDialog title={`${fault.text} node ${id}`} verb={fault.text} plan={plan} done={close} close={close} />
 }
 
-async function inject(id: number, { action, more }: Pick<FaultAction, 'action' | 'more'>): Promise<void> {
+async function inject(id: number, { action, request }: Pick<FaultAction, 'action' | 'request'>): Promise<void> {
   const isOwn = store.connection?.nodeId === id
   try {
-    await store.connection?.request('POST', '/api/chaos', { action, nodes: [id], ...more })
+    await store.connection?.request('POST', '/api/chaos', { action, nodes: [id], ...request })
   } catch (error) {
     // If the killed node is the one that received the request, it cannot respond.
     if (!isOwn || !(error instanceof RequestError) || error.error !== 'BROKER_NOT_AVAILABLE') throw error
   }
 }
 
-/** Tries to resume the node first, because the web UI cannot tell a killed node from a paused or isolated one. */
+/** Tries to resume the node first, which also shows whether its process still exists. */
 async function repair(id: number): Promise<void> {
   const isRunning = await inject(id, { action: 'resume' }).then(
     () => true,

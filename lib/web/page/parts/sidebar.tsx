@@ -1,5 +1,5 @@
 /** The navigation, with the health of the cluster and the state of the connection. */
-import { healthOf, unknownHealth } from '../live/health.ts'
+import { healthOf } from '../live/health.ts'
 import { linkTo } from '../route.ts'
 import { useStore } from '../store.ts'
 import { Icon, type IconName } from './icon.tsx'
@@ -24,10 +24,9 @@ export function Brand() {
 
 /** The sidebar, which becomes a bar at the top on narrow screens. `current` is the view that is shown. */
 export function Sidebar({ current }: { readonly current: string }) {
-  const { connection, picture, shownAt } = useStore()
-  const isLost = connection?.isLost === true && shownAt === undefined
-  const { tone, label, problems } = isLost ? unknownHealth : healthOf(picture)
-  const nodes = picture.cluster?.nodes.length ?? 0
+  const { connection, picture } = useStore()
+  const { tone, label, problems } = healthOf(picture)
+  const nodes = picture.assessment?.nodes.length ?? 0
   return (
     <header class="sidebar">
       <Brand />

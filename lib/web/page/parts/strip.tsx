@@ -12,6 +12,7 @@ import { useAction } from './action.tsx'
 import { Badge } from './badge.tsx'
 import { Lane, percentOf, type Scale, Watermark } from './lane.tsx'
 import { count, duration, plural } from './text.ts'
+import { nodeHealthOf } from '../live/health.ts'
 
 /** The time span that the strip shows. */
 const shownMs = 8000
@@ -125,7 +126,10 @@ function Replica({
   readonly scale: Scale
 }) {
   const silence = silenceOf(picture, id)
-  const isOut = silence !== undefined || picture.cluster?.nodes.some((node) => node.id === id && node.fenced) === true
+  const isOut =
+    silence !== undefined ||
+    nodeHealthOf(picture, id).tone === 'bad' ||
+    picture.cluster?.nodes.some((node) => node.id === id && node.fenced) === true
   const state = id === leader ? 'leader' : isr.includes(id) ? 'in sync' : 'not in sync'
   const end = ends[id]
   // Nodes are polled at different instants, so small differences between in-sync replicas are meaningless.

@@ -37,11 +37,18 @@ export function LiveView({ chosen }: { readonly chosen: string | undefined }) {
     .filter((entry) => entry.topic === name && entry.partition >= first && entry.partition < first + partitionsPerPage)
     .toSorted((a, b) => a.partition - b.partition)
   return (
-    <View title="Live" summary="Replication as it happens">
+    <View
+      title="Live"
+      summary={
+        picture.assessment?.isCurrent === false
+          ? 'Leaders and replicas in their last known state'
+          : 'Replication as it happens'
+      }
+    >
       {picture.cluster === undefined && connection !== undefined && <Waiting />}
       <div class="nodes">
         {picture.cluster?.nodes.map((node) => (
-          <NodeCard node={node} picture={picture} shown={partitions} key={node.id} />
+          <NodeCard node={node} picture={picture} key={node.id} />
         ))}
       </div>
       <Slowness picture={picture} />

@@ -7,6 +7,7 @@ import { plural } from '../parts/text.ts'
 import { Waiting } from '../parts/waiting.tsx'
 import { linkTo } from '../route.ts'
 import { useStore, useWatch } from '../store.ts'
+import { Findings } from '../parts/findings.tsx'
 
 /** The nodes view. `broker` selects whose configs are shown; "default" selects the cluster-wide defaults. */
 export function NodesView({ broker }: { readonly broker: string }) {
@@ -26,6 +27,7 @@ export function NodesView({ broker }: { readonly broker: string }) {
           <NodeCard confirmsFaults node={node} picture={picture} key={node.id} />
         ))}
       </div>
+      <Findings picture={picture} />
       <QuorumStrip picture={picture} />
       <h2>Configs</h2>
       <Tabs label="Brokers" current={broker} tabs={tabs} />

@@ -2,7 +2,6 @@
 import { needsAttention } from '../../../client/explain/status-names.ts'
 import { Charts } from '../charts/charts.tsx'
 import { type Traffic, useTraffic } from '../charts/use-traffic.ts'
-import { healthOf, unknownHealth } from '../live/health.ts'
 import type { Picture } from '../live/picture.ts'
 import type { DataState } from '../parts/action.tsx'
 import { Badge } from '../parts/badge.tsx'
@@ -17,6 +16,8 @@ import { Waiting } from '../parts/waiting.tsx'
 import { linkTo } from '../route.ts'
 import { useStore, useWatch } from '../store.ts'
 import { type RatedGroup, StatusBadge, useRatedGroups } from './group-status.tsx'
+import { healthOf, nodeHealthOf } from '../live/health.ts'
+import { Findings } from '../parts/findings.tsx'
 
 const maxListed = 4
 const maxEvents = 20
@@ -30,6 +31,7 @@ export function OverviewView() {
   return (
     <View title="Overview" summary={picture.cluster?.clusterId && `Cluster ${picture.cluster.clusterId}`}>
       {picture.cluster === undefined ? <Waiting /> : <Verdict groups={groups.data} />}
+      <Findings picture={picture} />
       <ForkBanner />
       <QuarantineBanner />
       <Stats picture={picture} traffic={traffic} groups={groups.data} />
@@ -61,8 +63,8 @@ const headlines = {
 } as const
 
 function Verdict({ groups = [] }: { readonly groups: readonly RatedGroup[] | undefined }) {
-  const { picture, connection } = useStore()
-  const { tone, problems } = connection?.isLost === true ? unknownHealth : healthOf(picture)
+  const { picture } = useStore()
+  const { tone, problems } = healthOf(picture)
   const troubled = groups.filter(needsAttention).length
   const inactive = groups.filter(({ status }) => status === 'inactive').length
   const sentences = [
@@ -87,19 +89,22 @@ function Verdict({ groups = [] }: { readonly groups: readonly RatedGroup[] | und
         <p>{sentences.map((sentence) => `${sentence}.`).join(' ')}</p>
       </div>
       <div class="node-badges">
-        {picture.cluster?.nodes.map(({ id, fenced, faults }) => (
-          <Badge key={id} tone={tone === 'plain' ? 'plain' : fenced ? 'bad' : faults.length > 0 ? 'warn' : 'good'}>
-            Node {id}
-            {fenced && ' down'}
-          </Badge>
-        ))}
+        {(picture.assessment ?? picture.cluster)?.nodes.map(({ id }) => {
+          const node = nodeHealthOf(picture, id)
+          return (
+            <Badge key={id} tone={node.tone}>
+              Node {id}
+              {node.state !== 'running' && ` ${node.label}`}
+            </Badge>
+          )
+        })}
       </div>
     </section>
   )
 }
 
 function Stats({
-  picture: { cluster, health, quorumLostAt },
+  picture,
   traffic,
   groups,
 }: {
@@ -107,19 +112,23 @@ function Stats({
   readonly traffic: Traffic
   readonly groups: readonly RatedGroup[] | undefined
 }) {
-  const { nodes = [], quorum } = cluster ?? {}
-  const up = nodes.filter(({ fenced }) => !fenced).length
+  const { cluster, health, assessment, quorumLostAt } = picture
+  const quorum = cluster?.quorum
+  const nodes = assessment?.nodes.map(({ id }) => nodeHealthOf(picture, id)) ?? []
+  const down = nodes.filter(({ tone }) => tone === 'bad').length
+  const unknown = nodes.filter(({ state }) => state === 'unknown').length
+  const up = nodes.length - down - unknown
   const { counts, seconds = 1 } = traffic.points?.at(-1) ?? {}
   const rate = (total: number | undefined): string => (total === undefined ? '–' : `${bytes(total / seconds)}/s`)
-  const { underReplicated = 0, offline = 0 } = health ?? {}
+  const { underReplicated = 0, offline = 0 } = assessment?.partitions ?? {}
   return (
     <dl class="stats">
       <Stat
         label="Nodes up"
         tone={up < nodes.length ? 'warn' : 'plain'}
-        note={cluster && `${count(nodes.length - up)} down`}
+        note={assessment && `${count(down)} down${unknown > 0 ? `, ${count(unknown)} unknown` : ''}`}
       >
-        {cluster === undefined ? '–' : `${up} of ${nodes.length}`}
+        {assessment === undefined ? '–' : `${up} of ${nodes.length}`}
       </Stat>
       <Stat
         label="Controller"
@@ -134,9 +143,13 @@ function Stats({
       <Stat
         label="Under-replicated"
         tone={offline > 0 ? 'bad' : underReplicated > 0 ? 'warn' : 'plain'}
-        note={health && `Of ${plural(health.partitions, 'partition')}`}
+        note={
+          assessment?.isCurrent === false
+            ? 'Last known state'
+            : health && `Of ${plural(health.partitions, 'partition')}`
+        }
       >
-        {count(health?.underReplicated)}
+        {count(assessment?.partitions?.underReplicated)}
       </Stat>
       <Stat label="Groups" note={groups && `${count(groups.filter(({ members }) => members > 0).length)} with members`}>
         {count(groups?.length)}
@@ -148,9 +161,17 @@ function Stats({
   )
 }
 
-function Partitions({ picture: { health } }: { readonly picture: Picture }) {
+function Partitions({ picture: { health, assessment } }: { readonly picture: Picture }) {
   if (health === undefined) return <Waiting />
-  if (health.affectedTopics === 0) return <Empty icon="good" title="All partitions are in sync" />
+  if (health.affectedTopics === 0) {
+    // The list comes from the metadata of the connected node, which may be out of date.
+    const isConfirmed = assessment?.isCurrent === true && assessment.partitions?.underReplicated === 0
+    return isConfirmed ? (
+      <Empty icon="good" title="All partitions are in sync" />
+    ) : (
+      <Empty icon="plain" title="None in the last known state" />
+    )
+  }
   return (
     <ul class="rows">
       {health.worst.map((topic) => (

@@ -22,6 +22,7 @@ import { keepingLogger, openTestStore, partition, small } from '../../../storage
 import { assertMatch } from '../../../support/assertions.ts'
 import { chooseSeed, repeatRoundCommand, rounds, seeded, type Seeded } from '../../../support/seed.ts'
 import { plainConfig } from '../fixture.ts'
+import { Turns } from '../../../../lib/io/turns.ts'
 
 const firstTime = 1_700_000_000_000
 const deleteRetentionMs = 1000
@@ -164,10 +165,18 @@ class History {
       random.below(2) === 0 ? 8 : 1000,
       new KeyHash({ below: (bound) => random.below(bound), uuid: () => '' }),
     )
-    const round = new CleaningRound(target, plan, map, new Throttler(systemClock, () => Infinity), this.now, 1 << 20, {
-      readBytes: 1 + random.below(2000),
-      replacementBytes: 1 + random.below(1000),
-    })
+    const round = new CleaningRound(
+      target,
+      plan,
+      map,
+      new Throttler({ clock: systemClock, turns: new Turns(systemClock) }, () => Infinity),
+      this.now,
+      1 << 20,
+      {
+        readBytes: 1 + random.below(2000),
+        replacementBytes: 1 + random.below(1000),
+      },
+    )
     const result = await round.run()
     same(result.isDone || breaks, true, 'an undisturbed round is completed')
     await this.#judge(plan, result, isFull)
@@ -399,7 +408,7 @@ t.test(
             target,
             plan,
             map,
-            new Throttler(systemClock, () => Infinity),
+            new Throttler({ clock: systemClock, turns: new Turns(systemClock) }, () => Infinity),
             firstTime,
             1 << 20,
           ).run()

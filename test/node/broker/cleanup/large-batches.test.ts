@@ -13,6 +13,7 @@ import { type CodecName, loadCodecs } from '../../../../lib/protocol/records/cod
 import { keepingLogger, openTestStore, partition, readAll } from '../../../storage/stores.ts'
 import { batchWith, someTime } from '../batches.ts'
 import { plainConfig } from '../fixture.ts'
+import { Turns } from '../../../../lib/io/turns.ts'
 
 await loadCodecs()
 const thread: CodecThread = new JobThread('dist/lib/codec-thread.js')
@@ -33,7 +34,14 @@ async function compact(codec: CodecName, value: Buffer, maxSectionBytes = 1 << 2
     const target = { log, config: plainConfig, codecs, isUnchanged: () => true, isFullyReplicated: () => true }
     const plan = { from: 0, to: 3, dirtyRatio: 1, isNeeded: true }
     const map = new OffsetMap(0, new KeyHash(systemRandom))
-    await new CleaningRound(target, plan, map, new Throttler(systemClock, () => Infinity), 0, maxSectionBytes).run()
+    await new CleaningRound(
+      target,
+      plan,
+      map,
+      new Throttler({ clock: systemClock, turns: new Turns(systemClock) }, () => Infinity),
+      0,
+      maxSectionBytes,
+    ).run()
     const left = (await readAll(log)).flatMap((batch) => readRecords(batch))
     return { jobs, left: left.map((record) => `${record.offset} ${record.key} ${record.value?.equals(value)}`) }
   } finally {

@@ -20,6 +20,7 @@ import { keepingLogger, openTestStore, partition, readAll, small } from '../../.
 import { chooseSeed, seeded, type Seeded } from '../../../support/seed.ts'
 import { batchWith } from '../batches.ts'
 import { plainConfig } from '../fixture.ts'
+import { Turns } from '../../../../lib/io/turns.ts'
 
 const producers = [1, 2, 3]
 const deleteRetentionMs = 1000
@@ -140,7 +141,7 @@ class History {
     const map = new OffsetMap(1 << 20, new KeyHash({ below: (bound) => this.#random.below(bound), uuid: () => '' }))
     const markers = await this.#markers()
     const sizes = { readBytes: 1 + this.#random.below(2000), replacementBytes: 1 + this.#random.below(1000) }
-    const throttler = new Throttler(systemClock, () => Infinity)
+    const throttler = new Throttler({ clock: systemClock, turns: new Turns(systemClock) }, () => Infinity)
     await new CleaningRound(target, plan, map, throttler, this.#now, 1 << 20, sizes).run()
     this.removedMarkers += markers - (await this.#markers())
     const after = await consumed(log)

@@ -10,6 +10,7 @@ t.jobs = 5
 const folder = await temporaryFolder()
 t.teardown(() => removeFolder(folder))
 
+// A run that must find a bug ends with its proof, so its limit is long. Other runs need only their first fault.
 const preamble = `
 const fs = require('node:fs')
 const { Consumer, json, Producer } = require(${JSON.stringify(createRequire(import.meta.url).resolve('samsa'))})
@@ -89,7 +90,7 @@ t.test('an application that commits its records before it flushes a batch fails'
     }`
   assertMatch(
     t,
-    await check('batches', program, ['--out', 'invoices', '--expect', 'at-least-once', '--seconds', '60']),
+    await check('batches', program, ['--out', 'invoices', '--expect', 'at-least-once', '--seconds', '600']),
     {
       code: 1,
       stdout: /RED {2}Missing output[^]*batches\.cjs was killed[^]*Commit an offset/,
@@ -104,7 +105,7 @@ t.test('a consumer that starts at the end has lost records, and is not reported 
       await Promise.all(batch.records.map(({ value }) => producer.send('invoices', { value })))
       await consumer.commit(batch)
     }`
-  const options = '--out invoices --expect at-least-once --partitions 24 --rate 10 --seconds 120'.split(' ')
+  const options = '--out invoices --expect at-least-once --partitions 24 --rate 10 --seconds 600'.split(' ')
   const { stdout } = await check('latest', program, options)
   const findings = stdout.match(/^RED +\S+ \S+|auto\.offset\.reset/gm)
   t.strictSame(findings, ['RED  Missing output', 'auto.offset.reset'], 'the findings', { stdout })

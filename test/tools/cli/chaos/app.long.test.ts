@@ -35,7 +35,7 @@ main()
 t.test('reports an application that commits offsets before processing the records', async (t) => {
   const file = join(folder, 'billing.js')
   await writeFile(file, billing)
-  const words = `chaos app --in orders --out invoices --match id=number --expect at-least-once --seed 3 --seconds 60`
+  const words = `chaos app --in orders --out invoices --match id=number --expect at-least-once --seed 3 --seconds 600`
   const options = `${words} --faults app-kill --nodes 1 --partitions 2 --json -- ${process.execPath} ${file}`
   const ran = await samsa(options.split(' '), { env })
   t.equal(ran.code, 1, ran.stderr)

@@ -96,6 +96,9 @@ t.test('the cluster works around a cut link and a slow CPU, and "status" names t
     })
 
   assertMatch(t, await must(`chaos link ${b} ${c}`), new RegExp(`Node ${b} .* is cut off from node ${c}\\.`))
+  await until('the third node must not stop', async () =>
+    (await run(`cluster safe-to-stop ${6 - b - c}`)).stdout.includes('needs this node while the link between'),
+  )
   await writeFile(join(folder, 'one'), 'one\n')
   for (const partition of [0, 1, 2])
     await must(`produce t ${join(folder, 'one')} --partition ${partition} --timeout 15`)

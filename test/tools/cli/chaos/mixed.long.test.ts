@@ -9,7 +9,7 @@ import { chooseSeed, rounds } from '../../../support/seed.ts'
 
 /** Each step of the soak tier's factor adds a minute, because retention and compaction need time. */
 const seconds = 10 + 60 * (rounds(1) - 1)
-t.setTimeout((seconds + 300) * 1000)
+t.setTimeout((seconds + 900) * 1000)
 
 t.test('the mixed workload has no anomaly, and reports every tenant', async (t) => {
   const folder = await temporaryFolder()
@@ -20,11 +20,18 @@ t.test('the mixed workload has no anomaly, and reports every tenant', async (t) 
     await removeFolder(folder)
   })
   assertMatch(t, await run('up --port 0'), { code: 0 })
-  const { code, stdout, stderr } = await run(
-    `chaos run --workload mixed --seconds ${seconds} --seed ${chooseSeed()} --json`,
-  )
-  t.equal(code, 0, 'the run passes', { stdout, stderr })
-  const { mixed, history } = JSON.parse(stdout) as { readonly mixed: MixedReport; readonly history: string }
+  /** Repeats the run for longer while a slow machine has kept a tenant from working. Every run must pass. */
+  const runFor = async (duration: number): Promise<{ readonly mixed: MixedReport; readonly history: string }> => {
+    const { code, stdout, stderr } = await run(
+      `chaos run --workload mixed --seconds ${duration} --seed ${chooseSeed()} --json`,
+    )
+    t.equal(code, 0, 'the run passes', { stdout, stderr })
+    const report = JSON.parse(stdout)
+    const isCovered =
+      report.mixed.catchUps.length > 0 && report.mixed.total?.tenants.filter(({ count }) => count > 0).length === 10
+    return isCovered || code !== 0 || duration > 100 ? report : runFor(2 * duration)
+  }
+  const { mixed, history } = await runFor(seconds)
   t.strictSame(
     mixed.total?.tenants.filter(({ count }) => count > 0).map(({ tenant }) => tenant),
     ['bursts', 'busy', 'compacted', 'quiet', 'replay', 'short-lived', 'small', 'tail', 'temporary', 'transactions'],

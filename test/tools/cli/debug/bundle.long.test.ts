@@ -1,5 +1,5 @@
 /** Plants secrets and records in a secure cluster, and searches its debug bundle for them. */
-import { readdir, readFile } from 'node:fs/promises'
+import { appendFile, readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { unzipSync } from 'fflate'
 import t from 'tap'
@@ -53,6 +53,7 @@ t.test('a bundle has every node that responds, and no secrets or records', async
   const [controller] = nodes.filter(({ roles }) => !roles.includes('broker')).map(({ id }) => id)
   const [broker, stopped] = nodes.filter(({ roles }) => roles.includes('broker')).map(({ id }) => id)
   await ok(`chaos stop ${stopped}`)
+  await appendFile(join(dir, `node-${stopped}.log`), 'Error: crashed at http://worker:PLANTED-log@host/?key=PLANTED\n')
 
   assertMatch(t, JSON.parse(await ok('debug bundle --output b.zip --json')), {
     nodes: [broker, controller].sort((a, b) => a - b),
@@ -73,6 +74,7 @@ t.test('a bundle has every node that responds, and no secrets or records', async
     t.ok(elections.some(({ topic, leader, because }) => topic === 'orders' && leader === broker && because === stopped))
   }
   assertMatch(t, JSON.parse(contents['status.json']), { healthy: false })
+  assertMatch(t, contents[`node-${stopped}/log-file.txt`], /node is ready[^]*Error: crashed at/)
 
   const secrets = { planted: ['PLANTED', Buffer.from('PLANTED').toString('hex')], ...(await generatedSecrets(dir)) }
   for (const [kind, values] of Object.entries(secrets)) {

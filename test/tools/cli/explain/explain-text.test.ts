@@ -199,6 +199,7 @@ function diagnosisOf(state: Partial<PartitionState>, brokers: readonly CurrentBr
   }
   const { health, text, advice } = diagnose(partition, history, {
     topic: 'orders',
+    nodes: [],
     startCommand: (id) => `start ${id}`,
     formatTime: () => '12:00',
   })

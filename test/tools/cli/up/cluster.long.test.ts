@@ -132,6 +132,7 @@ t.test('status tracks three nodes through kill, start, pause, resume, stop, down
     (await complete('chaos', 'kill')).filter((word) => word !== ''),
     ['1', '2', '3', 'controller', 'random', 'leader:', 'all'],
   )
+  t.strictSame((await complete('chaos', 'clients')).filter(Boolean), ['slow', 'silence', 'refuse', 'error'])
   t.strictSame(
     (await complete('chaos', 'skew', '1')).filter((word) => word !== ''),
     [],

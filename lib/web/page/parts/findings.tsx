@@ -1,0 +1,30 @@
+/** The problems and warnings of the cluster, as `samsa status` prints them. */
+import type { Picture } from '../live/picture.ts'
+import { Badge } from './badge.tsx'
+import { Card } from './layout.tsx'
+
+/** A card with the evidence and the fix for each finding. It renders nothing if there are none. */
+export function Findings({ picture: { assessment } }: { readonly picture: Picture }) {
+  const findings = [
+    ...(assessment?.problems ?? []).map((problem) => ({ ...problem, isWarning: false })),
+    ...(assessment?.warnings ?? []).map((warning) => ({ ...warning, isWarning: true })),
+  ]
+  if (findings.length === 0) return null
+  return (
+    <Card title="Problems and warnings">
+      <ul class="rows">
+        {findings.map(({ kind, nodes, message, command, isWarning }) => (
+          <li key={message} data-finding={`${kind} ${nodes.join()}`.trim()}>
+            <span>{message}</span>
+            <Badge tone={isWarning ? 'warn' : 'bad'}>{isWarning ? 'Warning' : 'Problem'}</Badge>
+            {command !== null && (
+              <small>
+                Fix: <code>{command}</code>
+              </small>
+            )}
+          </li>
+        ))}
+      </ul>
+    </Card>
+  )
+}
