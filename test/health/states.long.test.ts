@@ -19,6 +19,9 @@ import { type State, states } from './states.ts'
 const chromium = findChromium()
 const skip = (chromium === undefined && 'there is no Chromium') || noPromtool
 
+/** Whether a replica that is out of sync counts as stalled depends on the duration of the fault. */
+const sometimes = 'ReplicasStalled'
+
 t.test('the states cover every fault of a cluster, and every alert', async (t) => {
   t.strictSame(
     new Set(states.flatMap(({ fault }) => fault ?? [])),
@@ -41,9 +44,10 @@ t.test('every interface reports the same, true state', { skip }, async (t) => {
   )
   for (const state of states.filter(({ name }) => new RegExp(process.env['STATES'] ?? '').test(name))) {
     await t.test(state.name, { skip: state.skip }, async (t) => {
-      await until('node 1 is the active controller', async () => {
-        if ((await site.untilHealthy()).quorum.leaderId === 1) return true
-        await site.run('quorum transfer 1')
+      await until('node 1 is the active controller, and every node leads a partition', async () => {
+        const { quorum, nodes } = await site.untilHealthy()
+        if (quorum.leaderId === 1 && nodes.every(({ partitionsLed }) => partitionsLed > 0)) return true
+        await site.run(quorum.leaderId === 1 ? 'leader elect' : 'quorum transfer 1')
         return false
       })
       const manualStep = typeof state.enter === 'function' ? await state.enter(site) : await site.mustAll(state.enter)
@@ -60,9 +64,6 @@ t.test('every interface reports the same, true state', { skip }, async (t) => {
     })
   }
 })
-
-/** Whether a replica that is out of sync counts as stalled depends on the duration of the fault. */
-const sometimes = 'ReplicasStalled'
 
 function alertsOf({ alerts, findings, nodes }: State): string[] {
   const general = nodes.startsWith('dead') ? [] : findings.filter((finding) => finding.includes(' '))

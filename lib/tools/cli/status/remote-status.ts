@@ -53,7 +53,9 @@ export function viewRemoteCluster(
     if (denial !== null) throw denial
     const current = health.isCurrent ? observation : { ...observation, topics: null, partitions: null }
     // A forked node may be neither a registered broker nor a voter.
-    const members = observation.nodes.filter(({ id, address }) => address !== null || quorum?.voters.some((voter) => voter.id === id))
+    const members = observation.nodes.filter(
+      ({ id, address }) => address !== null || quorum?.voters.some((voter) => voter.id === id),
+    )
     const nodes = members.map((node): RemoteNode => ({
       id: node.id,
       state: health.isCurrent ? stateOf(node) : 'unknown',
