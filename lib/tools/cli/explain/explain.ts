@@ -88,12 +88,14 @@ async function explainTopic({ topic, partition }: TopicOrPartition, flags: Expla
     else {
       show(topic, history, since, context, isCurrent)
       const [clusterFlags, warnings] = [clusterFlagsOf(target), health.warnings?.filter(isRelevant) ?? null]
-      for (const line of problemLines(problems, clusterFlags)) print(line)
+      if (isCurrent) for (const line of problemLines(problems, clusterFlags)) print(line)
       for (const line of warningLines({ ...health, warnings }, clusterFlags)) print(line)
       for (const line of transactions.flatMap(describeLongTransaction)) print(line)
       for (const line of quarantineWarnings(quarantine)) print(styled(line, 'yellow'))
     }
-    if (!isCurrent && flags.json !== true) warnOutdated(history, health)
+    if (isCurrent || flags.json === true) return
+    warnOutdated(history, health)
+    for (const line of problemLines(problems, clusterFlagsOf(target))) say(`  ${line}`)
   })
 }
 

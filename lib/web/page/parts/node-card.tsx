@@ -36,12 +36,11 @@ export function NodeCard({
   readonly picture: Picture
   readonly confirmsFaults?: boolean
 }) {
-  const { id, faults, host, port } = node
+  const { id, faults } = node
   const { run, isBusy, problem } = useAction()
   const [asked, setAsked] = useState<FaultAction>()
   const canInjectFaults = store.connection?.canInjectFaults === true && store.shownAt === undefined
-  const led = picture.health && (picture.health.leaders[id] ?? 0)
-  const { state, label, disk, tone: stateTone } = nodeHealthOf(picture, id)
+  const { state, label, tone: stateTone } = nodeHealthOf(picture, id)
   const isOut = stateTone === 'bad'
   const hasFaults = faults.length > 0 && !isOut && state !== 'unknown'
   const tone = hasFaults ? 'warn' : stateTone
@@ -53,21 +52,7 @@ export function NodeCard({
         {hasFaults && <Badge tone="warn">{faultText(faults)}</Badge>}
         {picture.cluster?.quorum?.leaderId === id && <Badge tone="accent">controller</Badge>}
       </header>
-      <p class="quiet">
-        <span>
-          {host}:{port}
-        </span>
-        {led !== undefined && (
-          <span title="Counts all topics, including internal ones">
-            {picture.assessment?.isCurrent === true ? 'leads' : 'last known to lead'} {plural(led, 'partition')}
-          </span>
-        )}
-        {disk !== null && (
-          <span>
-            {bytes(disk.freeBytes)} of {bytes(disk.totalBytes)} free
-          </span>
-        )}
-      </p>
+      <Details node={node} picture={picture} />
       {canInjectFaults && picture.assessment !== undefined && (
         <p class="fault-actions">
           {(isOut || hasFaults || state === 'fenced' || state === 'slow') && (
@@ -101,6 +86,28 @@ export function NodeCard({
       {asked && <Confirmation id={id} fault={asked} close={() => setAsked(undefined)} />}
     </article>
   )
+}
+
+function Details({ node: { id, host, port }, picture }: { readonly node: NodeView; readonly picture: Picture }) {
+  const led = picture.health && (picture.health.leaders[id] ?? 0)
+  const { disk } = nodeHealthOf(picture, id)
+  return (
+      <p class="quiet">
+        <span>
+          {host}:{port}
+        </span>
+        {led !== undefined && (
+          <span title="Counts all topics, including internal ones">
+            {picture.assessment?.isCurrent === true ? 'leads' : 'last known to lead'} {plural(led, 'partition')}
+          </span>
+        )}
+        {disk !== null && (
+          <span>
+            {bytes(disk.freeBytes)} of {bytes(disk.totalBytes)} free
+          </span>
+        )}
+      </p>
+)
 }
 
 function Confirmation({
