@@ -77,7 +77,7 @@ function alertsOf({ alerts, findings, nodes }: State): string[] {
 async function comesTo(t: Test, name: string, read: () => Promise<unknown>, expected: unknown): Promise<void> {
   let last: unknown
   const matches = async () => isDeepStrictEqual((last = await read().catch(String)), expected)
-  await until(name, matches, Number(process.env.LIM ?? 60000)).catch(() => undefined)
+  await until(name, matches).catch(() => undefined)
   t.strictSame(last, expected, name)
 }
 

@@ -118,7 +118,8 @@ export const states: readonly State[] = [
     ...healthy,
     rating: 'degraded',
     nodes: 'running running impaired',
-    findings: ['missingFiles 3'], leave: ['topic delete archive'],
+    findings: ['missingFiles 3'],
+    leave: ['topic delete archive'],
   },
   // A node that has lost its disk restarts, and copies its replicas again.
   { name: 'rollback 3', fault: 'rollback', enter: ['chaos backup 3', 'chaos rollback 3 --force'], ...healthy },
@@ -145,7 +146,8 @@ async function removeSegment({ must, dir }: Site): Promise<() => Promise<void>> 
   const folder = join(dir, 'node-3', 'segments')
   // A node would copy a replicated partition again, so that no problem would remain.
   await must('topic create archive --partitions 3 -r 1')
-  for (const partition of [0, 1, 2]) await must(`produce archive --partition ${partition}`, `${'x'.repeat(100_000)}\n`.repeat(50))
+  for (const partition of [0, 1, 2])
+    await must(`produce archive --partition ${partition}`, `${'x'.repeat(100_000)}\n`.repeat(50))
   const find = async () => (await readdir(folder, { recursive: true })).find((name) => /^archive.*\.log$/.test(name))
   const file = join(folder, await until('the topic has a segment file', find, 120_000))
   await must('chaos stop 3')

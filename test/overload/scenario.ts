@@ -51,7 +51,8 @@ async function rejoin(cluster: LargeCluster): Promise<void> {
 const jobSteps = {
   async 'a scrape of the metrics'() {
     for (const port of httpPorts) {
-      const metrics = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text()
+      const headers = { 'X-Prometheus-Scrape-Timeout-Seconds': '3600' }
+      const metrics = await (await fetch(`http://127.0.0.1:${port}/metrics`, { headers })).text()
       if (!metrics.includes('small-999')) throw new Error(`the metrics lack a topic: ${metrics.slice(0, 500)}`)
     }
   },

@@ -24,7 +24,10 @@ export function parseFaultOptions(kind: FaultKind, given: FaultOptions, style: '
     const examples = needed.map(([name, value]) =>
       style === 'flags' ? `--${name} ${value}` : `{ ${name}: '${value}' }`,
     )
-    throw usageFailure(`${names.join(' or ')} is required.`, `For example: ${examples.join(', ')}${examples.length > 1 ? ', or both' : ''}.`)
+    throw usageFailure(
+      `${names.join(' or ')} is required.`,
+      `For example: ${examples.join(', ')}${examples.length > 1 ? ', or both' : ''}.`,
+    )
   }
   const { delay, loss, share, by, in: isIn = false, out: isOut = false, oneWay } = own
   return {

@@ -180,7 +180,7 @@ function diagnosisText(history: TopicHistory, context: TextContext, isCurrent: b
   const rank = (current: CurrentPartition): number => conditions.indexOf(conditionOf(current))
   const unhealthy = partitions.filter((current) => conditionOf(current) !== 'healthy').sort((a, b) => rank(a) - rank(b))
   if (unhealthy.length === 0)
-    return `${now}: ${styled('all partitions have a leader, and all replicas are in sync', 'green')}.`
+    return `${now}: ${styled('all partitions have a leader, and all replicas are in sync', isCurrent ? 'green' : 'dim')}.`
   const counts = conditions.flatMap((condition) => {
     const count = partitions.filter((current) => conditionOf(current) === condition).length
     return count === 0 ? [] : [`${count} ${conditionTexts[condition]}`]
@@ -220,7 +220,7 @@ function diagnosisLines(
     const group = groups.get(advice.join('\n')) ?? { states: [], advice }
     groups.set(advice.join('\n'), group)
     group.states.push(
-      `${prefix ?? `${context.topic}/${partition.partition}: `}${styled(diagnosis.text, diagnosis.style)}`,
+      `${prefix ?? `${context.topic}/${partition.partition}: `}${styled(diagnosis.text, hasAdvice ? diagnosis.style : 'dim')}`,
     )
   }
   return [...groups.values()].flatMap(({ states, advice }) => [...states, ...advice.map((line) => `  ${line}`)])

@@ -81,7 +81,7 @@ async function readAll(
     urls.map(async (url) => {
       try {
         const response = await fetch(new URL('/metrics', url), {
-          headers,
+          headers: { ...headers, 'X-Prometheus-Scrape-Timeout-Seconds': String(requestTimeoutMs / 1000) },
           signal: AbortSignal.timeout(requestTimeoutMs),
         })
         const series = parseMetrics(await response.text())

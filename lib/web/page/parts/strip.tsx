@@ -42,7 +42,9 @@ export function Strip({
         <h3>{partitionName(metrics)}</h3>
         {leader < 0 ? (
           <Badge tone="bad">offline: no leader</Badge>
-        ) : (
+        ) : picture.assessment?.isCurrent === false ? (
+<Badge>last known: {isr.length} of {replicas.length} in sync</Badge>
+) : (
           <Badge tone={isr.length < replicas.length ? 'warn' : 'good'}>
             {isr.length} of {replicas.length} in sync
           </Badge>

@@ -127,7 +127,7 @@ t.test('explain shows each leader change and its cause', async (t) => {
   assertMatch(t, stale, {
     code: 0,
     stderr: new RegExp(
-      `A majority of the voters is not responding[^]*Node ${other} is dead: "samsa chaos start ${other}`,
+      `A majority of the voters is not responding[^]*Node ${other} is dead[^]*Fix: samsa chaos start [\\d ]*${other}`,
     ),
   })
 })
