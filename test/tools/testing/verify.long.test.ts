@@ -34,7 +34,7 @@ t.test('verify passes a correct worker and fails one that drops records', async 
   // This run ends as soon as it has proven the loss.
   const reset = (): number => (dropsAfter = received)
   await assertRejects(t, cluster.verify({ ...options, seconds: 600, reset }, startWorker), {
-    message: /^orders \d+ → invoices \d+.*\nRED {2}Missing output for id \d+ \(orders\/\d @\d+\)[^]*use seed: \d+$/,
+    message: /^orders [\d,]+ → invoices \d+.*\nRED {2}Missing output for id \d+ \(orders\/\d @\d+\)[^]*use seed: \d+$/,
   })
   await assertRejects(t, cluster.verify(options, startWorker), {
     message:

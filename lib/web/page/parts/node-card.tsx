@@ -92,17 +92,21 @@ function Details({ node: { id, host, port }, picture }: { readonly node: NodeVie
   const led = picture.health && (picture.health.leaders[id] ?? 0)
   const { disk } = nodeHealthOf(picture, id)
   return (
-    <><p class="quiet">
-      <span>
-        {host}:{port}
-      </span>
-      {led !== undefined && (
-        <span title="Counts all topics, including internal ones">
-          {picture.assessment?.isCurrent === true ? 'leads' : 'last known to lead'} {plural(led, 'partition')}
+    <>
+      <p class="quiet">
+        <span>
+          {host}:{port}
         </span>
-      )}
-</p>
-<p class="quiet">Disk: {disk === null ? 'unknown' : `${bytes(disk.freeBytes)} of ${bytes(disk.totalBytes)} free`}</p></>
+        {led !== undefined && (
+          <span title="Counts all topics, including internal ones">
+            {picture.assessment?.isCurrent === true ? 'leads' : 'last known to lead'} {plural(led, 'partition')}
+          </span>
+        )}
+      </p>
+      <p class="quiet">
+        Disk: {disk === null ? 'unknown' : `${bytes(disk.freeBytes)} of ${bytes(disk.totalBytes)} free`}
+      </p>
+    </>
   )
 }
 

@@ -43,8 +43,10 @@ export function Strip({
         {leader < 0 ? (
           <Badge tone="bad">offline: no leader</Badge>
         ) : picture.assessment?.isCurrent === false ? (
-<Badge>last known: {isr.length} of {replicas.length} in sync</Badge>
-) : (
+          <Badge>
+            last known: {isr.length} of {replicas.length} in sync
+          </Badge>
+        ) : (
           <Badge tone={isr.length < replicas.length ? 'warn' : 'good'}>
             {isr.length} of {replicas.length} in sync
           </Badge>
