@@ -182,7 +182,7 @@ function keepWriting(bootstrapServers: string): () => Promise<void> {
   const producer = new Producer({ bootstrapServers })
   let count = 0
   const timer = setInterval(
-    () => producer.send('orders', { value: 'x', partition: count++ % 3 }).catch(() => undefined),
+    () => void producer.send('orders', { value: 'x', partition: count++ % 3 }).catch(() => undefined),
     100,
   )
   return () => {

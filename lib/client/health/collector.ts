@@ -181,7 +181,7 @@ export class HealthCollector {
       return { endpoint, response }
     })
     const search = firstResponse(attempts, clock, hedgeMs).catch(({ errors }: AggregateError) => {
-      const failures: readonly unknown[] = errors
+      const failures = errors as readonly Error[]
       throw (
         failures.find((error) => !(error instanceof ClientError)) ??
         failures[0] ??
