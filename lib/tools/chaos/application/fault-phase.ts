@@ -17,7 +17,7 @@ import {
 import type { Behaviour, Profile } from '../core/application/events.ts'
 import { commitWaitMs } from '../core/application/profile.ts'
 import { findLossWindow, looksWrong, pendingInputs, skippedInputs } from '../core/application/windows.ts'
-import { drawSchedule, type FaultKind, type PlannedFault, type SchedulePlan } from '../core/schedule.ts'
+import { drawSchedule, type PlannedFault, type SchedulePlan } from '../core/schedule.ts'
 import { type Attempt, type CrashPointDeps, reachMs } from './attempt.ts'
 import { batchAttempt } from './batch-attempt.ts'
 import { callAttempt } from './call-attempt.ts'
@@ -29,6 +29,7 @@ import { poisonAttempt } from './poison-attempt.ts'
 import { RequestAttempt } from './request-attempt.ts'
 import type { Results } from './results.ts'
 import type { StateWatch } from './state-watch.ts'
+import type { FaultKind } from '../../../common/fault-table.ts'
 
 /** The faults of a run, and the behaviour that the application must keep under them. */
 export interface FaultPlan {
@@ -216,9 +217,10 @@ export class FaultPhase {
   /** Tries a crash point, waits until the application has recovered, and returns whether the point was reached. */
   async #try(point: CrashPoint): Promise<boolean> {
     const { recorder, processes, signal, startMs, patienceMs } = this.#deps
-    const { only, profile, durationMs } = this.#plan
+    const { only, profile } = this.#plan
     const isProvoked = provocationOf(point) !== undefined
-    const extraMs = isProvoked ? startMs : this.#attempts.size === 0 ? Math.min(patienceMs, durationMs) : 0
+    // The first point gets its full time even in a short run, which would otherwise have no fault on a slow machine.
+    const extraMs = isProvoked ? startMs : this.#attempts.size === 0 ? patienceMs : 0
     const attempt = this.#nextAttempt(point)
     const isSingle = isCallPoint(point) && splitCallPoint(point).number > 1
     // If only the state is checked, the application is idle here, so it needs a backlog for the fault to interrupt.

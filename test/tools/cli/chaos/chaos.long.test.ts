@@ -4,11 +4,11 @@ import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { parseDelay, parseSides, parseLoss, parseSkew } from '../../../../lib/tools/chaos/fault-values.ts'
 import { Failure } from '../../../../lib/tools/common/failure.ts'
-import { describeFault } from '../../../../lib/tools/local-chaos/fault-injection.ts'
 import { assertExcludes, assertMatch } from '../../../support/assertions.ts'
 import { runCommand } from '../../../support/commands.ts'
 import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 import { until } from '../../../support/waiting.ts'
+import { describeFault } from '../../../../lib/common/fault-text.ts'
 
 interface NodeShape {
   readonly id: number
@@ -96,6 +96,9 @@ t.test('the cluster works around a cut link and a slow CPU, and "status" names t
     })
 
   assertMatch(t, await must(`chaos link ${b} ${c}`), new RegExp(`Node ${b} .* is cut off from node ${c}\\.`))
+  await until('the third node must not stop', async () =>
+    (await run(`cluster safe-to-stop ${6 - b - c}`)).stdout.includes('needs this node while the link between'),
+  )
   await writeFile(join(folder, 'one'), 'one\n')
   for (const partition of [0, 1, 2])
     await must(`produce t ${join(folder, 'one')} --partition ${partition} --timeout 15`)
