@@ -203,7 +203,7 @@ export const topicConfigs = {
   'samsa.restoring': define(
     'string',
     '',
-    'Set by "samsa restore" until a backup is completely restored. The topic then rejects producers, and has no retention or compaction.',
+    'Set by "samsa restore" until a backup is completely restored, and by "samsa mirror --keep-offsets" until the cutover. The topic then rejects producers, and has no retention or compaction.',
     { hidden: true },
   ),
   'segment.bytes': define(

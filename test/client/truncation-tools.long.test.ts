@@ -85,6 +85,7 @@ const mirror = running(contentOf('mirrored'), () => {
     rename: () => 'mirrored',
     translates: () => false,
     onRetry: () => undefined,
+    onProblem: () => undefined,
   })
   return { done: made.run(), end: () => made.close() }
 })
@@ -120,7 +121,7 @@ const sink = running(rows, () => {
   const nothing = (): void => undefined
   const connect = () => openCluster({ bootstrapServers })
   const names = settingValues(stateSettings, new Map())
-  const state = new ConnectState(clients[0], names, { changed: nothing, restart: nothing }, silentLogger)
+  const state = new ConnectState(clients[1], names, { changed: nothing, restart: nothing }, silentLogger)
   const texts = new Map(
     Object.entries({
       'connector.class': 'rows',
@@ -129,7 +130,10 @@ const sink = running(rows, () => {
     }),
   )
   const setup = { name: 'rows', task: 0, logger: silentLogger, clock: systemClock, state, workerGroup: 'w' }
-  const done = runSink(definition, { ...setup, texts, connect, report: nothing, started: nothing }, ended.signal)
+  const done = state
+    .start()
+    .then(() => runSink(definition, { ...setup, texts, connect, report: nothing, started: nothing }, ended.signal))
+    .finally(() => state.close())
   return { done, end: () => ended.abort() }
 })
 

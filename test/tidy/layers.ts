@@ -127,7 +127,15 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   'lib/tools/dump': ['lib/common', 'lib/client', 'lib/tools/common', 'lib/tools/topics-file'],
   'lib/tools/kafka-env': ['lib/common', 'lib/config'],
   'lib/tools/backup': ['lib/common', 'lib/io', 'lib/platform', 'lib/protocol', 'lib/client', 'lib/tools/common'],
-  'lib/tools/mirror': ['lib/common', 'lib/client'],
+  'lib/tools/mirror': [
+    'lib/common',
+    'lib/io',
+    'lib/protocol',
+    'lib/client',
+    'lib/tools/common',
+    'lib/tools/backup/restore/records.ts',
+    'lib/tools/backup/restore/topics.ts',
+  ],
   'lib/tools/redrive': ['lib/common', 'lib/protocol', 'lib/client', 'lib/tools/common'],
   'lib/web/http': [
     'lib/common',

@@ -1,34 +1,59 @@
-/** The committed offsets of all consumer groups. */
+/** The positions of all groups in a set of topics. */
 import type { Millis } from '../../common/ids.ts'
+import { forEachLimited } from '../../io/concurrency.ts'
 import type { Cluster } from '../cluster.ts'
+import { KafkaError } from '../errors.ts'
 import { GroupCoordinator } from '../group-coordinator.ts'
-import { type CommittedOffset, fetchOffsets } from './group-offsets.ts'
-import { eachGroup, listGroups } from './groups.ts'
+import { type CommittedOffset, committedOffsets } from './group-offsets.ts'
+import { type GroupOfKind, groupPositions } from './group-positions.ts'
+import { listGroups } from './groups.ts'
+
+/** The number of groups that are read or written at the same time. */
+export const concurrentGroups = 16
+
+/** A group of any type with its positions, or with the reason why they are unknown. */
+export interface GroupOffsets extends GroupOfKind {
+  readonly hasMembers: boolean
+  readonly offsets: readonly CommittedOffset[]
+  readonly error?: KafkaError
+}
 
 /**
- * Returns the committed offsets for these topics, keyed by group id. Groups that have none, or that `includesGroup`
- * rejects, are omitted. Throws ResponseError and ClientError.
+ * Returns the groups that `includesGroup` accepts, sorted by id, with their positions in these topics. Each group
+ * succeeds or fails separately. Throws KafkaError if the groups cannot be listed.
  */
 export async function offsetsByGroup(
   cluster: Cluster,
   topics: ReadonlySet<string>,
   timeoutMs: Millis,
   includesGroup: (groupId: string) => boolean = () => true,
-): Promise<ReadonlyMap<string, readonly CommittedOffset[]>> {
-  const groups = (await listGroups(cluster, timeoutMs)).filter(
-    ({ groupId, type }) => (type === 'classic' || type === 'consumer') && includesGroup(groupId),
-  )
-  const outcomes = await eachGroup(
-    groups.map(({ groupId }) => groupId),
-    (groupId) => fetchOffsets(new GroupCoordinator(cluster, groupId), null, timeoutMs),
-  )
-  const byGroup = new Map<string, readonly CommittedOffset[]>()
-  for (const { name, result, error } of outcomes) {
-    // The group was deleted after it was listed.
-    if (error?.error === 'GROUP_ID_NOT_FOUND') continue
-    if (error !== undefined) throw error
-    const offsets = result.filter(({ topic }) => topics.has(topic))
-    if (offsets.length > 0) byGroup.set(name, offsets)
+): Promise<readonly GroupOffsets[]> {
+  const listed = (await listGroups(cluster, timeoutMs)).filter(({ groupId }) => includesGroup(groupId))
+  const groups: GroupOffsets[] = []
+  await forEachLimited(listed, concurrentGroups, async ({ groupId, type, state }) => {
+    const group = { groupId, isShare: type === 'share', hasMembers: state !== 'Empty' && state !== 'Dead' }
+    try {
+      const offsets = await currentPositions(cluster, group, timeoutMs)
+      groups.push({ ...group, offsets: offsets.filter(({ topic }) => topics.has(topic)) })
+    } catch (error) {
+      if (!(error instanceof KafkaError)) throw error
+      groups.push({ ...group, offsets: [], error })
+    }
+  })
+  return groups.sort((a, b) => (a.groupId < b.groupId ? -1 : 1))
+}
+
+/** Returns a group's positions without waiting for open transactions. An unknown group has none. Throws KafkaError. */
+export async function currentPositions(
+  cluster: Cluster,
+  group: GroupOfKind,
+  timeoutMs: Millis,
+): Promise<readonly CommittedOffset[]> {
+  try {
+    if (group.isShare) return await groupPositions(cluster, group, timeoutMs)
+    return await committedOffsets(new GroupCoordinator(cluster, group.groupId), timeoutMs)
+  } catch (error) {
+    if (error instanceof KafkaError && error.code === 'GROUP_ID_NOT_FOUND') return []
+    throw error
   }
-  return byGroup
 }

@@ -56,6 +56,7 @@ const kinds: Readonly<Record<keyof AnyOptions, Kind>> = {
   autoOffsetReset: ['earliest', 'latest', 'none'],
   autoCommit: 'boolean',
   autoCommitIntervalMs: 'number',
+  retainOffsets: 'boolean',
   isolation: ['read-uncommitted', 'read-committed'],
   groupProtocol: ['classic', 'consumer'],
   groupInstanceId: 'string',

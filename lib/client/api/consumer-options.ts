@@ -36,6 +36,11 @@ export interface ConsumerOptions<Key, Value, Header> extends ClientOptions {
   /** Interval between automatic commits. Defaults to 5,000. */
   readonly autoCommitIntervalMs?: number
   /**
+   * Whether a Samsa cluster keeps the group's offsets until the group is deleted, even beyond
+   * `offsets.retention.minutes`. It adds a word to the metadata of commits outside of transactions. Defaults to false.
+   */
+  readonly retainOffsets?: boolean
+  /**
    * With `read-committed`, records of open and aborted transactions are not returned. Defaults to `read-uncommitted`
    * (`isolation.level`).
    */

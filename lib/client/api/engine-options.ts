@@ -46,6 +46,7 @@ export function consumerEngineOptions<Key, Value, Header>(
     offsetReset: options.autoOffsetReset,
     commits: autoCommit ? 'automatic' : 'manual',
     autoCommitMs: autoCommit ? autoCommitIntervalMs : undefined,
+    retainOffsets: options.retainOffsets,
     instanceId: options.groupInstanceId,
     assignor: options.groupRemoteAssignor,
     rackId: options.clientRack,

@@ -10,6 +10,7 @@ import { commitOffsets, type Membership, type NewOffset } from '../admin/group-o
 import { type NamedPartition, partitionKey } from '../topic-partition.ts'
 import type { LeaderEpochs } from './leader-epochs.ts'
 import { isTransientForMember } from './member-retries.ts'
+import { retainMarker } from '../../common/retained-offsets.ts'
 
 /** An assigned partition and the application's progress in it. */
 export interface AssignedPartition extends NamedPartition {
@@ -26,6 +27,12 @@ export interface AssignedPartition extends NamedPartition {
   isRevoked: boolean
 }
 
+/**
+ * An unchanged position is committed again after this time, because brokers count its retention from the commit in many
+ * cases. The shortest possible retention is one minute.
+ */
+const refreshMs: Millis = 20_000
+
 const topicIsGone: ReadonlySet<string> = new Set(['UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID'])
 
 /** The current assignment of a member, which changes with each rebalance. */
@@ -35,9 +42,13 @@ export class AssignedPartitions {
   readonly #partitions = new Map<string, AssignedPartition>()
   /** The ids of the topics that were read from partitions that have since been removed, keyed by name. */
   readonly #topicsBefore = new Map<string, TopicId>()
+  /** The monotonic time of each partition's last commit by this consumer. */
+  readonly #committedAt = new WeakMap<AssignedPartition, Millis>()
+  readonly #isRetained: boolean
   #committing: Promise<unknown> = Promise.resolve()
 
-  constructor(cluster: Cluster, coordinator: GroupCoordinator) {
+  constructor(cluster: Cluster, coordinator: GroupCoordinator, options: { readonly retainOffsets?: boolean } = {}) {
+    this.#isRetained = options.retainOffsets === true
     this.#cluster = cluster
     this.#coordinator = coordinator
   }
@@ -87,9 +98,19 @@ export class AssignedPartitions {
   ): Promise<void> {
     const changed = (): readonly NewOffset[] =>
       partitions
-        .filter((assigned) => this.get(assigned) === assigned && assigned.position !== assigned.committed)
+        .filter((assigned) => this.get(assigned) === assigned && this.#needsCommit(assigned))
         .map(({ topic, partition, position }) => ({ topic, partition, offset: position }))
     return this.commitOffsets(changed, member, timeoutMs)
+  }
+
+  #needsCommit(held: AssignedPartition): boolean {
+    const ageMs = this.#cluster.deps.clock.monotonic() - (this.#committedAt.get(held) ?? -Infinity)
+    return held.position !== held.committed || ageMs >= refreshMs
+  }
+
+  #withMarker(offset: NewOffset): NewOffset {
+    if (!this.#isRetained) return offset
+    return { ...offset, metadata: offset.metadata ? `${offset.metadata} ${retainMarker}` : retainMarker }
   }
 
   /** Like `commit`, but commits the result of `offsets`, which is called again for each attempt. */
@@ -122,7 +143,7 @@ export class AssignedPartitions {
     for (;;) {
       const due = offsets()
         .filter((offset) => !done.has(partitionKey(offset)))
-        .map((offset) => this.#withOrigin(offset))
+        .map((offset) => this.#withMarker(this.#withOrigin(offset)))
       const membership = member()
       if (due.length === 0 || membership === undefined) return
       const outcomes = await commitOffsets(
@@ -142,7 +163,9 @@ export class AssignedPartitions {
         }
         done.add(partitionKey(offset))
         const held = this.get(offset)
-        if (error === undefined && held !== undefined) held.committed = offset.offset
+        if (error !== undefined || held === undefined) continue
+        held.committed = offset.offset
+        this.#committedAt.set(held, clock.monotonic())
       }
       const fatal = failures.find((error) => !isTransientForMember(error) || clock.monotonic() >= deadline)
       if (fatal !== undefined) throw fatal

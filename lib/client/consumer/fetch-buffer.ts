@@ -20,6 +20,10 @@ class PartitionQueue {
     return this.#batches[this.#takenCount] as FetchedBatch
   }
 
+  get all(): readonly FetchedBatch[] {
+    return this.#batches.slice(this.#takenCount)
+  }
+
   add(batch: FetchedBatch): void {
     this.#batches.push(batch)
     this.bytes += batch.bytes.length
@@ -75,6 +79,13 @@ export class FetchBuffer {
     this.#queues.delete(key)
     queue.takenBytes = 0
     if (queue.bytes > 0) this.#queues.set(key, queue)
+  }
+
+  /** Removes and returns all batches of a partition. */
+  takeAll(partition: NamedPartition): readonly FetchedBatch[] {
+    const batches = this.#queues.get(partitionKey(partition))?.all ?? []
+    this.drop(partition)
+    return batches
   }
 
   /** Returns the first buffered offset of a partition, or undefined if nothing is buffered. */

@@ -194,6 +194,20 @@ export class Fetcher {
     return undefined
   }
 
+  /** Like `nextBatch`, but returns all buffered batches of one partition, which is faster if they are small. */
+  async nextBatches(): Promise<readonly FetchedBatch[] | undefined> {
+    while (!this.#closed) {
+      const first = this.#buffer.first()
+      if (first !== undefined) {
+        const batches = this.#buffer.takeAll(first)
+        this.#fetchMore()
+        return batches
+      }
+      await this.#waitForMore()
+    }
+    return undefined
+  }
+
   async #waitForMore(): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure
     this.#fetchMore()

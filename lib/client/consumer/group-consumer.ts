@@ -56,7 +56,7 @@ export class GroupConsumer {
     this.#cluster = cluster
     this.#options = { ...defaultGroupOptions, ...options }
     this.#coordinator = new GroupCoordinator(cluster, options.groupId, `member ${++consumers}`)
-    this.#assigned = new AssignedPartitions(cluster, this.#coordinator)
+    this.#assigned = new AssignedPartitions(cluster, this.#coordinator, options)
     const onOutOfRange = ({ topic, partition }: NamedPartition): void =>
       void this.#resetOffset({ topic, partition }).catch((error: unknown) => this.#fail(error))
     this.#consumer = new Fetcher(cluster, {

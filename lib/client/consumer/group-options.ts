@@ -23,6 +23,8 @@ export interface GroupConsumerOptions extends Partial<Omit<MemberOptions, 'topic
   readonly autoCommitMs?: Millis | undefined
   /** With `manual`, offsets are committed only by `commit` and `commitOffsets`, not on revocation or `close`. */
   readonly commits?: 'automatic' | 'manual'
+  /** Whether commits ask a Samsa cluster to keep the offsets until the group is deleted. */
+  readonly retainOffsets?: boolean
   /** Timeout for a commit including its retries. It also applies to `close`. */
   readonly commitTimeoutMs?: Millis
   /**

@@ -1,8 +1,8 @@
 /** Copies records from one log to another, and reports how source offsets map to target offsets. */
 import type { Offset } from '../../common/ids.ts'
-import { baseOffset } from '../../common/record-batch.ts'
+import { baseOffset, codecOf } from '../../common/record-batch.ts'
 import { BatchBuilder } from '../../protocol/records/batch-builder.ts'
-import { loadCodecs } from '../../protocol/records/codecs.ts'
+import { type CodecName, codecName, loadCodecs } from '../../protocol/records/codecs.ts'
 import {
   type ConsumedRecord,
   decodedBatch,
@@ -13,6 +13,7 @@ import {
 import type { NamedPartition } from '../topic-partition.ts'
 import { copiedBatch, isCopyable } from './copied-batch.ts'
 import type { BatchingProducer } from './producer.ts'
+import type { MergeRules } from '../../protocol/records/merge.ts'
 
 /** A run of records whose offsets are consecutive in both the source and the target. */
 export interface CopiedRun {
@@ -20,6 +21,9 @@ export interface CopiedRun {
   readonly target: Offset
   readonly length: number
 }
+
+/** A Produce request has one batch per partition, so a copy first merges batches that would waste a round trip. */
+export const producedBatches: MergeRules = { smallBytes: 64 * 1024, mergedBytes: 512 * 1024, keepsAppendTime: false }
 
 /** Transforms a record into zero or more records, all of which keep the source offset. */
 export type RecordChange = (record: ConsumedRecord, from: NamedPartition) => readonly ConsumedRecord[]
@@ -53,6 +57,7 @@ export async function copyBatch(
     to,
     change === undefined ? records : records.flatMap((record) => change(record, batch)),
     copied,
+    codecName(codecOf(batch.bytes)),
   )
 }
 
@@ -62,18 +67,24 @@ export async function copyRecords(
   to: NamedPartition,
   records: readonly ConsumedRecord[],
   copied: OnCopied,
+  codec: CodecName = 'none',
 ): Promise<void> {
   if (records.length === 0) return
   const builder = new BatchBuilder()
   for (const record of records) builder.append(record)
   const runs = runsOf(records)
-  await producer.appendBatch(to, builder, (first, count, baseTarget) => {
-    for (const run of runs) {
-      const from = Math.max(run.target, first)
-      const length = Math.min(run.target + run.length, first + count) - from
-      if (length > 0) copied({ source: run.source + from - run.target, target: baseTarget + from - first, length })
-    }
-  })
+  const build: BatchBuilder['build'] = (options) => builder.build({ ...options, codec })
+  await producer.appendBatch(
+    to,
+    { count: builder.count, sizeBytes: builder.sizeBytes, build },
+    (first, count, baseTarget) => {
+      for (const run of runs) {
+        const from = Math.max(run.target, first)
+        const length = Math.min(run.target + run.length, first + count) - from
+        if (length > 0) copied({ source: run.source + from - run.target, target: baseTarget + from - first, length })
+      }
+    },
+  )
 }
 
 /** Splits records into runs of consecutive source offsets. `target` is the index of a run's first record. */

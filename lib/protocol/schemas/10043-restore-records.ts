@@ -1,6 +1,7 @@
 /**
  * RestoreRecords (10043), version 0, a Samsa extension: appends batches at their own offsets, to a topic that is being
- * restored. Batches that the log already has are skipped, so a request may be repeated.
+ * restored. Batches that the log already has are skipped, so a request may be repeated. A batch that straddles the
+ * end of the log fails with OFFSET_OUT_OF_RANGE.
  */
 import { api, int16, int32, int64, records, string } from '../schema.ts'
 

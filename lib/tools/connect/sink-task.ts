@@ -19,6 +19,7 @@ import { Task, type TaskSetup } from './task.ts'
 import { OrderError, RetryError, type Sink, type SinkDefinition, type SinkRecord } from './types.ts'
 import { delay } from '../../io/delay.ts'
 import { firstOf } from './waiting.ts'
+import { noteOffsets, requireOffsets } from './lost-offsets.ts'
 
 const timeoutMs = 30_000
 const sessionTimeoutMs = 10_000
@@ -52,6 +53,7 @@ export async function runSink(definition: SinkDefinition, setup: TaskSetup, sign
 
 class SinkTask {
   readonly #task: Task
+  readonly #groupId: string
   /** Assigned partitions. */
   readonly #held = new Map<string, OwnedPartition>()
   /** The pending records of the batch being written. */
@@ -64,6 +66,7 @@ class SinkTask {
 
   constructor(task: Task) {
     this.#task = task
+    this.#groupId = sinkGroup(task.setup.name, task.config)
   }
 
   async run(definition: SinkDefinition, signal: AbortSignal): Promise<void> {
@@ -97,7 +100,8 @@ class SinkTask {
     const isolation =
       this.#task.config['consumer.override.isolation.level'] === 'read_committed' ? 'readCommitted' : 'readUncommitted'
     const consumer: GroupConsumer = new GroupConsumer(this.#task.cluster, {
-      groupId: sinkGroup(this.#task.setup.name, this.#task.config),
+      groupId: this.#groupId,
+      retainOffsets: true,
       topics,
       // The classic protocol lets members choose the session timeout, and thus how soon a crashed task is replaced.
       ...(topicRegex === '' ? { protocol: 'classic', sessionTimeoutMs } : { topicRegex }),
@@ -137,8 +141,13 @@ class SinkTask {
   async #assigned(consumer: GroupConsumer, sink: Sink, partitions: readonly NamedPartition[]): Promise<void> {
     for (const partition of partitions)
       this.#held.set(partitionKey(partition), { ...partition, from: -1, committed: -1 })
+    await requireOffsets(
+      this.#task,
+      this.#groupId,
+      partitions.map(({ topic }) => topic),
+    )
     if (sink.progress === undefined) return
-    const coordinator = new GroupCoordinator(this.#task.cluster, sinkGroup(this.#task.setup.name, this.#task.config))
+    const coordinator = new GroupCoordinator(this.#task.cluster, this.#groupId)
     // The sink rejects a write if its offsets have changed since they were read. Read them first, so that this check
     // also covers a task that is paused here while other tasks write and commit.
     const written = new Map((await sink.progress(partitions)).map((progress) => [partitionKey(progress), progress]))
@@ -324,5 +333,10 @@ class SinkTask {
   async #commit(consumer: GroupConsumer, partitions: readonly OwnedPartition[]): Promise<void> {
     await consumer.commitOffsets(partitions.map(({ topic, partition, from }) => ({ topic, partition, offset: from })))
     for (const held of partitions) held.committed = held.from
+    await noteOffsets(
+      this.#task,
+      this.#groupId,
+      partitions.map(({ topic }) => topic),
+    )
   }
 }

@@ -182,9 +182,15 @@ export class ConnectState {
     })
   }
 
-  async putTopic(name: string, task: number, topic: string): Promise<void> {
-    if (this.#values.status.has(topicKey(name, topic))) return
-    const value = { topic: { name: topic, connector: name, task, discoverTimestamp: 0 } }
+  /** Returns the `offsetsId` that `putTopic` has stored. */
+  offsetsIdOf(name: string, topic: string): unknown {
+    return (this.#values.status.get(topicKey(name, topic))?.['topic'] as Json | undefined)?.['offsetsId']
+  }
+
+  /** Records that a connector uses a topic. A sink adds `offsetsId`, which identifies its offsets in that topic. */
+  async putTopic(name: string, task: number, topic: string, offsetsId?: string): Promise<void> {
+    if (this.#values.status.has(topicKey(name, topic)) && this.offsetsIdOf(name, topic) === offsetsId) return
+    const value = { topic: { name: topic, connector: name, task, discoverTimestamp: 0, offsetsId } }
     await this.#put('status', topicKey(name, topic), value)
   }
 

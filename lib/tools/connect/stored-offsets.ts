@@ -55,6 +55,8 @@ export async function changeOffsets(
   }))
   const set = offsets.filter(({ offset }) => offset >= 0)
   const deleted = offsets.filter(({ offset }) => offset < 0)
+  // The sink must not mistake a deliberate reset for lost offsets.
+  if (deleted.length > 0 || changes.length === 0) await state.resetTopics(name)
   const outcomes = [
     ...(set.length === 0 ? [] : await commitOffsets(group, set, timeoutMs)),
     ...(deleted.length === 0 ? [] : await deleteOffsets(group, deleted, timeoutMs)),

@@ -23,6 +23,8 @@ export interface DumpHeader {
   readonly dump: { readonly version: 1; readonly format: DumpFormat; readonly time: string }
   /** The topics, in the format of a topics file. */
   readonly topics: ReturnType<typeof topicsFile>['topics']
+  /** The essential configs that each topic inherited from its cluster. Versions up to 0.5.0 did not store them. */
+  readonly inherited?: Readonly<Record<string, Readonly<Record<string, string>>>>
   readonly groups: Readonly<Record<string, readonly DumpedOffset[]>>
 }
 

@@ -1,71 +1,78 @@
-/**
- * Translates the offsets of the source's groups and commits them in the target, so that consumers can switch at any
- * time.
- */
-import type { Offset } from '../../common/ids.ts'
-import { commitOffsets, fetchOffsets, type NewOffset } from '../../client/admin/group-offsets.ts'
-import { eachGroup } from '../../client/admin/groups.ts'
-import { offsetsByGroup } from '../../client/admin/offsets-by-group.ts'
-import type { Cluster } from '../../client/cluster.ts'
-import { GroupCoordinator } from '../../client/group-coordinator.ts'
+/** Copies the offsets of the source's groups to the target, so that consumers can switch at any time. */
+import type { NewOffset } from '../../client/admin/group-offsets.ts'
+import { setGroupPositions } from '../../client/admin/group-positions.ts'
+import { concurrentGroups, currentPositions, type GroupOffsets } from '../../client/admin/offsets-by-group.ts'
+import { KafkaError } from '../../client/errors.ts'
 import { type NamedPartition, partitionKey } from '../../client/topic-partition.ts'
+import type { Millis, Offset } from '../../common/ids.ts'
+import { forEachLimited } from '../../io/concurrency.ts'
+import { exit, Failure, failureOf } from '../common/failure.ts'
+import { inTarget, partitionName, type Route, sourceGroups } from './route.ts'
 
-/** The subset of `MirrorOptions` that offset translation needs. */
-interface TranslatorOptions {
-  readonly source: Cluster
-  readonly target: Cluster
-  readonly groupId: string
-  readonly topics: readonly string[]
-  readonly rename: (topic: string) => string
-  readonly translates: (groupId: string) => boolean
-}
+/** Returns the target offset for a source offset, or undefined to leave the partition out. */
+export type Translation = (partition: NamedPartition, offset: Offset) => Offset | undefined
 
-const timeoutMs = 10_000
+const timeoutMs: Millis = 10_000
+/** Unchanged offsets are checked at this interval, because they may have expired in the target. */
+const recheckMs: Millis = 10_000
 
-/** Translates group offsets. It only moves them forward, because consumers that have switched commit their own. */
+/** Copies group offsets. It only moves them forward, because consumers that have switched commit their own. */
 export class GroupTranslator {
-  readonly #options: TranslatorOptions
-  readonly #topics: ReadonlySet<string>
-  /** The last known offsets in the target, keyed by group and partition. */
-  readonly #targetOffsets = new Map<string, ReadonlyMap<string, Offset>>()
+  readonly #route: Route
+  readonly #topics: readonly string[]
+  /** The offsets of each group that the target was last found to have reached, as JSON. */
+  readonly #reached = new Map<string, string>()
+  #clearedAt: Millis = -Infinity
 
-  constructor(options: TranslatorOptions) {
-    this.#options = options
-    this.#topics = new Set(options.topics)
+  constructor(route: Route, topics: readonly string[]) {
+    this.#route = route
+    this.#topics = topics
   }
 
-  /**
-   * Translates all groups once. `offsetOf` returns undefined for partitions that another process copies. Throws
-   * ResponseError and ClientError.
-   */
-  async translate(offsetOf: (partition: NamedPartition, offset: Offset) => Offset | undefined): Promise<void> {
-    const { source, rename, groupId: own, translates } = this.#options
-    const groups = await offsetsByGroup(source, this.#topics, timeoutMs, (id) => id !== own && translates(id))
-    await eachGroup([...groups.keys()], async (groupId) => {
-      const offsets = (groups.get(groupId) ?? []).flatMap((commit): readonly NewOffset[] => {
-        const offset = offsetOf(commit, commit.offset)
-        if (offset === undefined) return []
-        return [{ topic: rename(commit.topic), partition: commit.partition, offset, metadata: commit.metadata }]
-      })
-      await this.#commit(groupId, offsets)
+  /** Copies all groups once, and returns a failure for each group that was not copied. Throws KafkaError. */
+  async translate(offsetOf: Translation): Promise<readonly Failure[]> {
+    const now = this.#route.target.deps.clock.monotonic()
+    if (now - this.#clearedAt >= recheckMs) {
+      this.#reached.clear()
+      this.#clearedAt = now
+    }
+    const failures: Failure[] = []
+    await forEachLimited(await sourceGroups(this.#route, this.#topics, timeoutMs), concurrentGroups, (group) =>
+      this.#copy(group, offsetOf).catch((error: unknown) => {
+        const failure = failureOf(error)
+        failures.push(
+          failure.with({ message: `the offsets of group "${group.groupId}" were not copied: ${failure.message}` }),
+        )
+      }),
+    )
+    return failures
+  }
+
+  async #copy(group: GroupOffsets, offsetOf: Translation): Promise<void> {
+    if (group.error !== undefined) throw group.error
+    // The leader epochs of the source mean nothing in the target, and could stall its consumers.
+    const offsets = group.offsets.flatMap((commit): readonly NewOffset[] => {
+      const offset = offsetOf(commit, commit.offset)
+      return offset === undefined ? [] : [{ ...inTarget(this.#route, commit), offset, metadata: commit.metadata }]
     })
-  }
-
-  async #commit(groupId: string, offsets: readonly NewOffset[]): Promise<void> {
-    const coordinator = new GroupCoordinator(this.#options.target, groupId)
-    const isAhead = (current: ReadonlyMap<string, Offset> | undefined) => (candidate: NewOffset) =>
-      candidate.offset > (current?.get(partitionKey(candidate)) ?? -1)
-    if (!offsets.some(isAhead(this.#targetOffsets.get(groupId)))) return
-    // Fetch the offsets again, because consumers may have committed in the target since they were cached.
-    const stored = await fetchOffsets(coordinator, null, timeoutMs)
-    const targetOffsets = new Map(stored.map((commit) => [partitionKey(commit), commit.offset]))
-    this.#targetOffsets.set(groupId, targetOffsets)
-    const ahead = offsets.filter(isAhead(targetOffsets))
-    if (ahead.length === 0) return
-    // The commit is rejected while the group has members in the target.
-    const outcomes = await commitOffsets(coordinator, ahead, timeoutMs)
-    const failed = new Set(outcomes.flatMap((outcome) => (outcome.error === undefined ? [] : [partitionKey(outcome)])))
-    for (const offset of ahead)
-      if (!failed.has(partitionKey(offset))) targetOffsets.set(partitionKey(offset), offset.offset)
+    const text = JSON.stringify(offsets)
+    if (offsets.length === 0 || this.#reached.get(group.groupId) === text) return
+    const { target } = this.#route
+    const stored = new Map(
+      (await currentPositions(target, group, timeoutMs)).map((commit) => [partitionKey(commit), commit.offset]),
+    )
+    const ahead = offsets.filter((commit) => commit.offset > (stored.get(partitionKey(commit)) ?? -1))
+    try {
+      if (ahead.length > 0) await setGroupPositions(target, group, ahead, timeoutMs)
+      this.#reached.set(group.groupId, text)
+    } catch (error) {
+      if (!(error instanceof KafkaError) || !['UNKNOWN_MEMBER_ID', 'NON_EMPTY_GROUP'].includes(error.code)) throw error
+      // The group has moved. An older offset only repeats records, but a missing offset may skip them.
+      const missing = ahead.find((commit) => !stored.has(partitionKey(commit)))
+      if (missing === undefined) return
+      throw new Failure(exit.conflict, `it has members in the target, but no offset for ${partitionName(missing)}.`, {
+        advice: 'Stop those members until the offsets are copied, or select other groups with --groups.',
+      })
+    }
   }
 }

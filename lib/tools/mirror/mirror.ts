@@ -2,71 +2,95 @@
  * Copies topics from one cluster to another until it is stopped. Mirrors with the same group id divide the partitions
  * among themselves by joining that group in the source cluster.
  */
-import type { Offset } from '../../common/ids.ts'
-import { earliestTimestamp, latestTimestamp, listOffsets } from '../../client/admin/offsets.ts'
-import type { Cluster } from '../../client/cluster.ts'
+import { earliestTimestamp, listOffsets } from '../../client/admin/offsets.ts'
+import type { Truncation } from '../../client/api/records.ts'
+import { truncationText } from '../../client/consumer/consumer-options.ts'
 import { Fetcher } from '../../client/consumer/fetcher.ts'
 import { GroupConsumer } from '../../client/consumer/group-consumer.ts'
+import { LeaderEpochs } from '../../client/consumer/leader-epochs.ts'
+import type { Assignment } from '../../client/consumer/position.ts'
 import { isTransient, KafkaError, TransactionError } from '../../client/errors.ts'
-import type { RecordChange } from '../../client/producer/copy-records.ts'
-import { PlainWriter, TransactionalWriter } from '../../client/producer/position-writer.ts'
 import { type NamedPartition, partitionKey } from '../../client/topic-partition.ts'
-import { GroupTranslator } from './group-translator.ts'
+import type { Millis, Offset } from '../../common/ids.ts'
+import { delay } from '../../io/delay.ts'
+import { loadCodecs } from '../../protocol/records/codecs.ts'
+import { type Failure, failureOf } from '../common/failure.ts'
+import { divergence, ExactCopy } from './exact-copy.ts'
+import { GroupTranslator, type Translation } from './group-translator.ts'
 import { PartitionMirror } from './partition-mirror.ts'
+import { lagOf, type PartitionProgress, readProgress } from './progress.ts'
+import { RenumberedCopy, type RenumberingOptions } from './renumbered-copy.ts'
+import { inTarget, partitionName } from './route.ts'
 
 /** The source, target and settings of a mirror. */
-export interface MirrorOptions {
-  readonly source: Cluster
-  readonly target: Cluster
-  /** The mirror's group. It coordinates the processes in the source, and stores their progress in the target. */
-  readonly groupId: string
+export interface MirrorOptions extends RenumberingOptions {
   readonly topics: readonly string[]
-  readonly rename: (topic: string) => string
-  readonly change: RecordChange | undefined
-  /** Whether the offsets of this group are translated. */
-  readonly translates: (groupId: string) => boolean
-  readonly isTransactional: boolean
+  /** The reservation in the target of each source topic that keeps its offsets. */
+  readonly reservations?: ReadonlyMap<string, string>
+  /** Whether to copy all partitions without joining the group. Every topic must then keep its offsets. */
+  readonly isAlone?: boolean
+  /** The pause between two measurements of the lag. */
+  readonly measureMs?: Millis
   readonly onRetry: (error: Error) => void
 }
 
-/** The progress of a mirror. */
+/** The progress of a mirror. Only the counts of partitions, records and bytes are limited to this process. */
 export interface MirrorStatus {
   readonly partitions: number
   readonly records: number
   readonly bytes: number
-  /** Number of offsets that have not been copied yet. */
-  readonly lag: number
-  /** Whether all records that existed when the partitions were assigned have been copied. */
+  /** Number of source offsets that have not been copied yet, or null if it is unknown. */
+  readonly lag: number | null
+  /** Whether all records that existed when the mirror started have been copied. */
   readonly isCaughtUp: boolean
+  /** The partitions in which the rest of those records is behind an open transaction, if nothing else remains. */
+  readonly blocked: readonly NamedPartition[]
+  /** The groups whose latest offsets could not be copied. */
+  readonly groupFailures: readonly Failure[]
 }
 
 interface Task {
   readonly from: NamedPartition
   readonly mirror: PartitionMirror
-  /** The partition's end offset when the copy began. */
-  end: Offset
+  readonly epochs: LeaderEpochs
 }
 
 const timeoutMs = 30_000
 /** Fetching pauses while this many bytes are waiting to be written. */
-const maxQueuedBytes = 64 * 1024 * 1024
+const maxHeldBytes = 24 << 20
+/** Fetched batches are objects until they are merged, so small batches take several times these sizes. */
+const fetchLimits = { partitionMaxBytes: 2 << 20, maxBytes: 6 << 20, maxBufferedBytes: 6 << 20 }
 const retryMs = 1000
 const translateMs = 1000
+/** The timeout of a measurement, and the age at which its result counts as unknown. */
+const staleMs = 5000
+const sessionTimeoutMs = 10_000
 /** The mirror fails after this many consecutive failures of one partition. */
 const maxFailures = 30
+/** Failures that are further apart are not consecutive, even if the partition had nothing to copy in between. */
+const failureGapMs = 300_000
 
 /** A mirror process. It joins its group on construction. */
 export class Mirror {
   readonly #options: MirrorOptions
   readonly #consumer: Fetcher
   readonly #members: GroupConsumer
-  readonly #translator: GroupTranslator
   readonly #tasks = new Map<string, Task>()
   /**
    * The latest mirror of each partition. An older mirror whose startup outlasted a rebalance must not copy anything.
    */
   readonly #newest = new Map<string, PartitionMirror>()
-  readonly #failures = new Map<string, number>()
+  readonly #failures = new Map<string, { readonly count: number; readonly at: Millis }>()
+  /** The first known end of each source partition. */
+  readonly #goals = new Map<string, Offset>()
+  readonly #ended = new AbortController()
+  readonly #startedAt: Millis
+  #measured: { readonly at: Millis; readonly partitions: readonly PartitionProgress[] } = {
+    at: -Infinity,
+    partitions: [],
+  }
+  #translating: Promise<void> | undefined
+  #groupFailures: readonly Failure[] = []
   #records = 0
   #bytes = 0
   #failure: Error | undefined
@@ -74,20 +98,21 @@ export class Mirror {
 
   constructor(options: MirrorOptions) {
     this.#options = options
-    const { source, groupId, topics, onRetry } = options
-    this.#translator = new GroupTranslator(options)
+    this.#startedAt = this.#now()
+    const { source, groupId, topics, isAlone, onRetry } = options
     this.#consumer = new Fetcher(source, {
+      ...fetchLimits,
       isolation: 'readCommitted',
       onRetry,
-      onOutOfRange: (partition) => void this.#continueAtStart(partition),
+      onOutOfRange: (assignment) => void this.#continueAtStart(assignment),
+      onTruncation: (truncation) => this.#truncated(truncation),
     })
     // This consumer is used only for partition assignment, and never fetches.
     this.#members = new GroupConsumer(source, {
-      groupId,
       topics,
       // Only the classic protocol lets the client set the session timeout, which determines the failover time.
-      protocol: 'classic',
-      sessionTimeoutMs: 10_000,
+      ...(isAlone === true ? { groupId: '', protocol: 'manual' } : { groupId, protocol: 'classic' }),
+      sessionTimeoutMs,
       offsetReset: 'earliest',
       commits: 'manual',
       autoCommitMs: undefined,
@@ -101,27 +126,37 @@ export class Mirror {
     })
   }
 
-  /** Status of the partitions that this process mirrors. */
   status(): MirrorStatus {
-    const tasks = [...this.#tasks.values()]
-    const lag = tasks.reduce(
-      (sum, { mirror, end }) => sum + Math.max(0, Math.max(mirror.highWatermark, end) - mirror.position),
-      0,
+    const { at, partitions } = this.#measured
+    const lag = this.#now() - at > staleMs ? null : lagOf(partitions)
+    const assigned = this.#members.assignment.length
+    // A process that has no partitions after this time is a spare.
+    const isStarted =
+      assigned > 0 ? this.#tasks.size === assigned : this.#now() - this.#startedAt > 2 * sessionTimeoutMs
+    const behind = partitions.filter(
+      (entry) => (entry.position ?? -1) < Math.min(this.#goals.get(partitionKey(entry)) ?? 0, entry.source?.end ?? 0),
     )
-    const isStarted = tasks.length > 0 && tasks.length === this.#members.assignment.length
-    const isCaughtUp = isStarted && tasks.every(({ mirror, end }) => mirror.position >= end)
-    return { partitions: tasks.length, records: this.#records, bytes: this.#bytes, lag, isCaughtUp }
+    const isBlocked = lag !== null && behind.every(({ position, source }) => position === source?.stable)
+    return {
+      partitions: this.#tasks.size,
+      records: this.#records,
+      bytes: this.#bytes,
+      lag,
+      isCaughtUp: isStarted && lag !== null && behind.length === 0,
+      blocked: isBlocked ? behind : [],
+      groupFailures: this.#groupFailures,
+    }
   }
 
-  /** Copies records until `close` is called. Throws KafkaError, and any error that `change` throws. */
+  /** Copies records until `close` is called. Throws KafkaError, Failure, and any error that `change` throws. */
   async run(): Promise<void> {
-    const members = this.#members.next().then(() => undefined)
-    try {
-      await Promise.race([members, Promise.all([this.#copy(), this.#translate()])])
-    } finally {
-      await this.close()
-      await members.catch(() => undefined)
-    }
+    const translator = new GroupTranslator(this.#options, this.#options.topics)
+    this.#translating = this.#repeat(translateMs, async () => {
+      this.#groupFailures = await translator.translate(this.#ownTranslation)
+    })
+    void this.#repeat(this.#options.measureMs ?? 1000, () => this.#measure())
+    await Promise.race([this.#members.next(), this.#copy()]).catch((error: unknown) => this.#fail(error))
+    await this.close()
     if (this.#failure !== undefined) throw this.#failure
   }
 
@@ -131,59 +166,85 @@ export class Mirror {
   }
 
   get #isClosed(): boolean {
-    return this.#closing !== undefined
+    return this.#ended.signal.aborted
   }
 
   async #close(): Promise<void> {
+    this.#ended.abort()
     this.#consumer.close()
     const partitions = Array.from(this.#tasks.values(), ({ from }) => from)
     await Promise.all(Array.from(this.#tasks.values(), ({ mirror }) => mirror.stop()))
-    if (this.#failure === undefined) await this.#translateOnce().catch(this.#options.onRetry)
+    await this.#translating
+    if (this.#failure === undefined) this.#groupFailures = await this.#translateAll()
     await this.#stop(partitions)
     await this.#members.close()
   }
 
   async #copy(): Promise<void> {
+    await loadCodecs()
     for (;;) {
-      const batch = await this.#consumer.nextBatch()
-      if (batch === undefined) return
-      this.#tasks.get(partitionKey(batch))?.mirror.add(batch)
-      while (!this.#isClosed && this.#queuedBytes() > maxQueuedBytes) await this.#options.source.delay(10)
+      const batches = await this.#consumer.nextBatches()
+      if (batches?.[0] === undefined) return
+      this.#tasks.get(partitionKey(batches[0]))?.mirror.add(batches)
+      while (!this.#isClosed && this.#heldBytes() > maxHeldBytes) await this.#options.source.delay(5)
     }
   }
 
-  #queuedBytes(): number {
+  #heldBytes(): number {
     let sum = 0
-    for (const { mirror } of this.#tasks.values()) sum += mirror.queuedBytes
+    for (const { mirror } of this.#tasks.values()) sum += mirror.heldBytes
     return sum
   }
 
-  async #translate(): Promise<void> {
+  async #repeat(pauseMs: Millis, work: () => Promise<void>): Promise<void> {
     while (!this.#isClosed) {
-      await this.#options.source.delay(translateMs)
-      if (!this.#isClosed) await this.#translateOnce().catch(this.#options.onRetry)
+      await work().catch((error: unknown) => {
+        if (this.#isClosed) return
+        if (isTransient(error)) this.#options.onRetry(error as Error)
+        else this.#fail(error)
+      })
+      await delay(this.#options.source.deps.clock, pauseMs, this.#ended.signal)
     }
   }
 
-  #translateOnce(): Promise<void> {
-    return this.#translator.translate((partition, offset) =>
-      this.#tasks.get(partitionKey(partition))?.mirror.translate(offset),
-    )
+  async #measure(): Promise<void> {
+    const partitions = await readProgress(this.#options, this.#options.topics, this.#keepsOffsets, staleMs)
+    this.#measured = { at: this.#now(), partitions }
+    for (const progress of partitions) {
+      const key = partitionKey(progress)
+      if (progress.source !== undefined && !this.#goals.has(key)) this.#goals.set(key, progress.source.end)
+      this.#tasks.get(key)?.mirror.observe(progress)
+    }
+  }
+
+  readonly #keepsOffsets = (topic: string): boolean => this.#options.reservations?.has(topic) === true
+
+  readonly #ownTranslation: Translation = (partition, offset) =>
+    this.#tasks.get(partitionKey(partition))?.mirror.copy.translate(offset)
+
+  /** Includes the partitions of other processes, so that a successful exit means that every group was copied. */
+  async #translateAll(): Promise<readonly Failure[]> {
+    const measured = new Map(this.#measured.partitions.map((progress) => [partitionKey(progress), progress]))
+    try {
+      return await new GroupTranslator(this.#options, this.#options.topics).translate(
+        (partition, offset) =>
+          this.#ownTranslation(partition, offset) ?? measured.get(partitionKey(partition))?.translate(offset),
+      )
+    } catch (error) {
+      const failure = failureOf(error)
+      return [failure.with({ message: `the offsets of groups were not copied: ${failure.message}` })]
+    }
   }
 
   async #start(from: NamedPartition): Promise<void> {
-    const { source, target, groupId, rename, change, isTransactional } = this.#options
+    const options = this.#options
     const key = partitionKey(from)
-    const to = { topic: rename(from.topic), partition: from.partition }
-    const writer = isTransactional
-      ? new TransactionalWriter(target, groupId, `${groupId}-${partitionKey(to)}`)
-      : new PlainWriter(target, groupId)
-    const mirror = new PartitionMirror({
-      target,
-      to,
-      groupId,
-      writer,
-      change,
+    const reservation = options.reservations?.get(from.topic)
+    const copy =
+      reservation === undefined
+        ? new RenumberedCopy(options, from)
+        : new ExactCopy(options.target, inTarget(options, from), reservation)
+    const mirror = new PartitionMirror(copy, {
       onFailure: (error) => void this.#retry(from, error),
       onCopied: (records, bytes) => {
         this.#failures.delete(key)
@@ -193,13 +254,11 @@ export class Mirror {
     })
     this.#newest.set(key, mirror)
     try {
-      const bound = async (timestamp: number): Promise<Offset> =>
-        (await listOffsets(source, [{ ...from, timestamp }], timeoutMs, 'readCommitted'))[0]?.offset ?? 0
-      const [start, end] = await Promise.all([bound(earliestTimestamp), bound(latestTimestamp)])
-      await mirror.start(start)
+      const { offset, leaderEpoch, topicId } = await mirror.start(await this.#logStart(from))
       if (this.#isClosed || this.#newest.get(key) !== mirror) return
-      this.#tasks.set(key, { from, mirror, end })
-      this.#consumer.assign([{ ...from, offset: mirror.position, epochs: mirror.epochs }])
+      const epochs = LeaderEpochs.committed(offset, leaderEpoch, topicId)
+      this.#tasks.set(key, { from, mirror, epochs })
+      this.#consumer.assign([{ ...from, offset, epochs }])
     } catch (error) {
       if (this.#newest.get(key) === mirror) void this.#retry(from, error)
     }
@@ -208,10 +267,12 @@ export class Mirror {
   async #stop(partitions: readonly NamedPartition[]): Promise<void> {
     await Promise.all(
       partitions.map(async (partition) => {
-        this.#newest.delete(partitionKey(partition))
+        const key = partitionKey(partition)
+        const task = this.#tasks.get(key)
+        this.#newest.delete(key)
         this.#consumer.unassign(partition.topic, partition.partition)
-        await this.#tasks.get(partitionKey(partition))?.mirror.stop()
-        this.#tasks.delete(partitionKey(partition))
+        await task?.mirror.stop()
+        if (this.#tasks.get(key) === task) this.#tasks.delete(key)
       }),
     )
   }
@@ -219,11 +280,10 @@ export class Mirror {
   /** Restarts a partition from its stored position, unless it has been reassigned to another process. */
   async #retry(from: NamedPartition, error: unknown): Promise<void> {
     const key = partitionKey(from)
-    const failures = (this.#failures.get(key) ?? 0) + 1
-    this.#failures.set(key, failures)
-    const isFenced = error instanceof KafkaError && ['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH'].includes(error.code)
-    const mayRetry = isFenced || isTransient(error) || error instanceof TransactionError
-    if (!mayRetry || failures > maxFailures) return this.#fail(error)
+    const last = this.#failures.get(key)
+    const count = last !== undefined && this.#now() - last.at < failureGapMs ? last.count + 1 : 1
+    this.#failures.set(key, { count, at: this.#now() })
+    if (!isRetriable(error) || count > maxFailures) return this.#fail(error)
     this.#options.onRetry(error as Error)
     await this.#stop([from])
     await this.#options.target.delay(retryMs)
@@ -231,24 +291,59 @@ export class Mirror {
     if (isAssigned && !this.#isClosed && !this.#newest.has(key)) await this.#start(from)
   }
 
-  /** Continues at the log start after uncopied records were deleted or the topic was recreated. */
-  async #continueAtStart(partition: NamedPartition): Promise<void> {
+  /** Handles a source that has lost copied records. Only a renumbered copy can go on with their replacements. */
+  #truncated(truncation: Truncation): void {
+    if (this.#keepsOffsets(truncation.topic)) return this.#fail(divergence(truncation))
+    this.#options.onProblem(`${truncationText(truncation)} The target keeps the records that the source has lost.`)
+    this.#moveTo(truncation, truncation.to)
+  }
+
+  /** Continues at the log start after the position was found to be outside of the source's log. */
+  async #continueAtStart({ topic, partition, offset }: Assignment): Promise<void> {
+    const from = { topic, partition }
+    const task = this.#tasks.get(partitionKey(from))
     try {
-      const [start] = await listOffsets(
-        this.#options.source,
-        [{ ...partition, timestamp: earliestTimestamp }],
-        timeoutMs,
-      )
-      if (this.#tasks.has(partitionKey(partition)))
-        this.#consumer.assign([{ ...partition, offset: start?.offset ?? 0 }])
+      const start = await this.#logStart(from)
+      if (task === undefined || this.#newest.get(partitionKey(from)) !== task.mirror) return
+      if (start < offset) this.#truncated({ ...from, from: offset, to: start, isNewTopic: false })
+      else if (start > offset) {
+        this.#options.onProblem(
+          `offsets ${offset} to ${start - 1} of ${partitionName(from)} were deleted in the source before they were copied.`,
+        )
+        this.#moveTo(from, start)
+      }
+      task.epochs.cut(0)
+      this.#consumer.assign([{ ...from, offset: start, epochs: task.epochs }])
     } catch (error) {
-      void this.#retry(partition, error)
+      void this.#retry(from, error)
     }
+  }
+
+  #moveTo(from: NamedPartition, offset: Offset): void {
+    const task = this.#tasks.get(partitionKey(from))
+    task?.mirror.moveTo({ offset, leaderEpoch: task.epochs.before(offset), topicId: task.epochs.topicId })
+  }
+
+  async #logStart(from: NamedPartition): Promise<Offset> {
+    const [start] = await listOffsets(this.#options.source, [{ ...from, timestamp: earliestTimestamp }], timeoutMs)
+    return start?.offset ?? 0
   }
 
   #fail(error: unknown): void {
     this.#failure ??= error instanceof Error ? error : new Error(String(error))
-    this.#consumer.close()
     void this.close()
   }
+
+  #now(): Millis {
+    return this.#options.source.deps.clock.monotonic()
+  }
+}
+
+function isRetriable(error: unknown): boolean {
+  if (!(error instanceof KafkaError) || error.code.endsWith('AUTHORIZATION_FAILED')) return false
+  return (
+    error.retriable ||
+    error instanceof TransactionError ||
+    ['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH'].includes(error.code)
+  )
 }

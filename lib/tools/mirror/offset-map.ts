@@ -40,10 +40,10 @@ export class OffsetMap {
   with(copied: readonly CopiedRun[]): OffsetMap {
     const runs = [...this.#runs]
     for (const run of copied) {
+      // After a truncation, or in a recreated topic, the source uses offsets again for other records.
+      while ((runs.at(-1)?.source ?? -1) > run.source) runs.pop()
       const last = runs.at(-1)
       const end = last === undefined ? 0 : last.source + last.length
-      // The source topic was deleted and recreated.
-      if (run.source < end) runs.length = 0
       if (last !== undefined && run.source === end && run.target === last.target + last.length)
         runs[runs.length - 1] = { ...last, length: last.length + run.length }
       else runs.push(run)
@@ -72,12 +72,21 @@ export class OffsetMap {
   }
 }
 
-/** Drops every other run from the older half until at most `limit` remain. The first run is always kept. */
+/**
+ * Drops runs until at most `limit` remain. The gaps that this leaves grow in proportion to their age, so a group repeats
+ * only a fraction of its lag. The first run and the newest half of the limit are always kept.
+ */
 function thinned(runs: readonly CopiedRun[], limit: number): readonly CopiedRun[] {
+  const newest = runs.at(-1)?.source ?? 0
   let kept = runs
-  while (kept.length > limit) {
-    const half = kept.length / 2
-    kept = kept.filter((_, index) => index >= half || index % 2 === 0)
+  for (let ratio = 1 / limit; kept.length > limit; ratio *= 1.25) {
+    let previous = -Infinity
+    kept = kept.filter(({ source }, index, all) => {
+      const next = all[index + 1]?.source ?? newest
+      if (index < all.length - limit / 2 && next - previous <= ratio * Math.max(1, newest - next)) return false
+      previous = source
+      return true
+    })
   }
   return kept
 }

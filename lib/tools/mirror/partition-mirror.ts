@@ -1,98 +1,124 @@
-/**
- * Copies one partition. Its source position is stored as a committed offset of the mirror's group in the target, with
- * the offset map as metadata. Each step commits records and the position together, while the next records are queued.
- */
+/** Queues the fetched batches of one partition, and passes them to the copy in the target, one step at a time. */
+import type { FetchedBatch } from '../../client/consumer/fetched-batches.ts'
 import { type Offset, zeroUuid } from '../../common/ids.ts'
 import { nextOffset, partitionLeaderEpoch, recordCount } from '../../common/record-batch.ts'
-import { fetchOffsets } from '../../client/admin/group-offsets.ts'
-import { latestTimestamp, listOffsets } from '../../client/admin/offsets.ts'
-import type { Cluster } from '../../client/cluster.ts'
-import type { FetchedBatch } from '../../client/consumer/fetched-batches.ts'
-import { LeaderEpochs } from '../../client/consumer/leader-epochs.ts'
-import { GroupCoordinator } from '../../client/group-coordinator.ts'
-import { copyBatch, type CopiedRun, type RecordChange } from '../../client/producer/copy-records.ts'
-import type { PositionWriter } from '../../client/producer/position-writer.ts'
-import type { NamedPartition } from '../../client/topic-partition.ts'
-import { OffsetMap } from './offset-map.ts'
+import { mergeBatches, type MergeRules } from '../../protocol/records/merge.ts'
+import type { PartitionProgress } from './progress.ts'
+import type { SourcePosition } from './stored-position.ts'
 
-/** Settings and callbacks for mirroring one partition. */
-export interface PartitionMirrorOptions {
-  readonly target: Cluster
-  /** The partition in the target cluster. */
-  readonly to: NamedPartition
-  readonly groupId: string
-  readonly writer: PositionWriter
-  readonly change: RecordChange | undefined
+/** Batches of committed records, and the position after them, which may be beyond further skipped offsets. */
+export interface Portion {
+  readonly batches: readonly Buffer[]
+  readonly next: SourcePosition
+}
+
+/** The batches that wait to be written. */
+export interface Backlog {
+  readonly queuedBytes: number
+  /** Removes batches up to these limits, but at least one. Returns undefined if nothing waits. */
+  take(maxBytes: number, maxBatches: number): Portion | undefined
+}
+
+/** The target side of a partition, in one of the mirror's two modes. Its methods throw KafkaError and Failure. */
+export interface PartitionCopy {
+  readonly mergeRules: MergeRules
+  /** Returns the position at which the copy continues. A new copy starts at `first`. */
+  open(first: Offset): Promise<SourcePosition>
+  /** Durably writes as much of the backlog as fits into a short time. */
+  step(backlog: Backlog): Promise<void>
+  /** Reacts to a new measurement. It is called between steps, even if the partition is quiet. */
+  maintain(progress: PartitionProgress): Promise<void>
+  /** Returns the target offset for a group that has consumed the source up to `offset`. */
+  translate(offset: Offset): Offset
+}
+
+interface PartitionListener {
   /** Called at most once, when the copy fails. */
   readonly onFailure: (error: unknown) => void
-  /** Called after each step, with the records and bytes that were read. */
+  /** Called after each step, with the records and bytes that it has copied. */
   readonly onCopied: (records: number, bytes: number) => void
 }
 
-const timeoutMs = 30_000
-/** How long a step waits for more records, unless `enoughBytes` are already queued. */
-const lingerMs = 100
-const enoughBytes = 1024 * 1024
-
 /** Mirrors one partition. Call `start` before any other method. */
-export class PartitionMirror {
-  /** The source offset at which the next step starts. `epochs` holds the leader epochs of the preceding records. */
-  position: Offset = -1
-  epochs = new LeaderEpochs()
-  /** The partition's end offset when its last batch was fetched. */
-  highWatermark: Offset = -1
-  readonly #options: PartitionMirrorOptions
-  #offsets = OffsetMap.from(0, 0)
-  #queue: FetchedBatch[] = []
-  #queuedBytes = 0
+export class PartitionMirror implements Backlog {
+  readonly copy: PartitionCopy
+  queuedBytes = 0
+  readonly #listener: PartitionListener
+  #queue: { readonly batch?: Buffer; readonly next: SourcePosition }[] = []
+  #taken = { records: 0, bytes: 0 }
+  #progress: PartitionProgress | undefined
+  #writingBytes = 0
   #isStopped = false
   #wake: (() => void) | undefined
   #done: Promise<void> | undefined
 
-  constructor(options: PartitionMirrorOptions) {
-    this.#options = options
+  constructor(copy: PartitionCopy, listener: PartitionListener) {
+    this.copy = copy
+    this.#listener = listener
   }
 
-  /** Number of bytes waiting to be written. */
-  get queuedBytes(): number {
-    return this.#queuedBytes
+  /** The size of the batches that are queued or being written. */
+  get heldBytes(): number {
+    return this.queuedBytes + this.#writingBytes
   }
 
-  /** Fences any earlier mirror of this partition and loads the stored position. A new copy starts at `first`. */
-  async start(first: Offset): Promise<void> {
-    const { writer, target, groupId, to } = this.#options
-    await writer.begin()
-    await writer.abort()
-    const [stored] = await fetchOffsets(new GroupCoordinator(target, groupId), [to], timeoutMs)
-    this.position = stored?.offset ?? first
-    // Earlier releases did not store the topic id.
-    const [offsets = '', topicId] = stored?.metadata.split('@') ?? []
-    this.epochs = LeaderEpochs.committed(this.position, stored?.leaderEpoch ?? -1, topicId)
-    const storedMap = OffsetMap.parse(offsets)
-    if (storedMap !== undefined) this.#offsets = storedMap
-    else {
-      const [end] = await listOffsets(target, [{ ...to, timestamp: latestTimestamp }], timeoutMs)
-      this.#offsets = OffsetMap.from(this.position, end?.offset ?? 0)
-    }
+  /** Opens the copy, and returns the position from which to fetch. */
+  async start(first: Offset): Promise<SourcePosition> {
+    const position = await this.copy.open(first)
     this.#done = this.#run()
+    return position
   }
 
-  /** Returns the target offset for a group that has consumed the source up to `offset`. */
-  translate(offset: Offset): Offset {
-    return this.#offsets.translate(offset)
+  /** Queues consecutive batches. Merging them at once also frees the many objects of small batches. */
+  add(fetched: readonly FetchedBatch[]): void {
+    const [first, last] = [fetched[0], fetched.at(-1)]
+    if (first === undefined || last === undefined || this.#isStopped) return
+    const { topicId = zeroUuid } = last
+    const after = (batch: Buffer) => ({ offset: nextOffset(batch), leaderEpoch: partitionLeaderEpoch(batch), topicId })
+    const committed = fetched.filter(({ skipped }) => !skipped).map(({ bytes }) => bytes)
+    for (const batch of mergeBatches(committed, first.from, this.copy.mergeRules)) {
+      this.#queue.push({ batch, next: after(batch) })
+      this.queuedBytes += batch.length
+    }
+    this.moveTo(after(last.bytes))
   }
 
-  add(batch: FetchedBatch): void {
-    this.#queue.push(batch)
-    this.#queuedBytes += batch.bytes.length
+  /** Moves the position without records, once the queued batches are written. */
+  moveTo(next: SourcePosition): void {
+    if (this.#queue.at(-1)?.batch === undefined) this.#queue.pop()
+    this.#queue.push({ next })
     this.#wake?.()
+  }
+
+  observe(progress: PartitionProgress): void {
+    this.#progress = progress
+    this.#wake?.()
+  }
+
+  take(maxBytes: number, maxBatches: number): Portion | undefined {
+    const batches: Buffer[] = []
+    let [count, bytes] = [0, 0]
+    for (const { batch } of this.#queue) {
+      if (batch !== undefined) {
+        if (bytes > 0 && (bytes + batch.length > maxBytes || batches.length >= maxBatches)) break
+        batches.push(batch)
+        bytes += batch.length
+        this.#taken.records += recordCount(batch)
+      }
+      count++
+    }
+    this.queuedBytes -= bytes
+    this.#writingBytes = bytes
+    this.#taken.bytes += bytes
+    const next = this.#queue.splice(0, count).at(-1)?.next
+    return next && { batches, next }
   }
 
   /** Finishes the current step and discards the queued batches. */
   async stop(): Promise<void> {
     this.#isStopped = true
     this.#queue = []
-    this.#queuedBytes = 0
+    this.queuedBytes = 0
     this.#wake?.()
     await this.#done
   }
@@ -100,37 +126,21 @@ export class PartitionMirror {
   async #run(): Promise<void> {
     try {
       while (!this.#isStopped) {
-        if (this.#queue.length === 0) await new Promise<void>((resolve) => (this.#wake = resolve))
-        else {
-          if (this.#queuedBytes < enoughBytes) await this.#options.target.delay(lingerMs)
-          await this.#step(this.#queue.splice(0))
-        }
+        const progress = this.#progress
+        this.#progress = undefined
+        if (progress !== undefined) await this.copy.maintain(progress)
+        if (this.#queue.length > 0) await this.#step()
+        else if (progress === undefined) await new Promise<void>((resolve) => (this.#wake = resolve))
       }
     } catch (error) {
-      await this.#options.writer.abort()
-      if (!this.#isStopped) this.#options.onFailure(error)
+      if (!this.#isStopped) this.#listener.onFailure(error)
     }
   }
 
-  async #step(batches: readonly FetchedBatch[]): Promise<void> {
-    const last = batches.at(-1)
-    if (last === undefined) return
-    const { writer, to, change, onCopied } = this.#options
-    // Read the headers now, because copying modifies the batches in place.
-    const position = nextOffset(last.bytes)
-    const leaderEpoch = partitionLeaderEpoch(last.bytes)
-    const records = batches.reduce((sum, { bytes, skipped }) => sum + (skipped ? 0 : recordCount(bytes)), 0)
-    const bytes = batches.reduce((sum, batch) => sum + batch.bytes.length, 0)
-    const copied: CopiedRun[] = []
-    const producer = await writer.begin()
-    for (const batch of batches) await copyBatch(producer, to, batch, change, (run) => copied.push(run))
-    await producer.flush()
-    const offsets = this.#offsets.with(copied)
-    await writer.commit([{ ...to, offset: position, leaderEpoch, metadata: `${offsets}@${last.topicId ?? zeroUuid}` }])
-    this.#offsets = offsets
-    this.#queuedBytes = Math.max(0, this.#queuedBytes - bytes)
-    this.position = position
-    this.highWatermark = last.highWatermark
-    onCopied(records, bytes)
+  async #step(): Promise<void> {
+    this.#taken = { records: 0, bytes: 0 }
+    await this.copy.step(this)
+    this.#writingBytes = 0
+    this.#listener.onCopied(this.#taken.records, this.#taken.bytes)
   }
 }

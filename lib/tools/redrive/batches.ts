@@ -88,18 +88,21 @@ async function send(cluster: Cluster, { topic, partition }: NamedPartition, reco
   }
 }
 
-/** Returns whether the partition has a batch of the producer at or above the offset `from`. Throws KafkaError. */
+/**
+ * Returns whether the partition has a batch of the producer at or above the offset `from`, or `deleted` if retention
+ * may have removed that batch. Throws KafkaError.
+ */
 export async function hasBatch(
   cluster: Cluster,
   { topic, partition, from }: NamedPartition & { readonly from: Offset },
   producer: ProducerIdentity,
   timeoutMs: Millis,
-): Promise<boolean> {
+): Promise<boolean | 'deleted'> {
   let isFound = false
   const visit = ({ bytes }: FetchedBatch): boolean => !(isFound ||= producerId(bytes) === producer.id)
   const ranges = await wholeRanges(cluster, [{ topic, partition }], timeoutMs, 'readUncommitted')
   const scans = ranges.map((range) => ({ ...range, from: Math.max(from, range.from), visit }))
   const { failed, error } = await scanRanges(cluster, scans, timeoutMs, 'readUncommitted')
   if (failed.size > 0) throw withOperation('read', withResource(error, { topic }))
-  return isFound
+  return !isFound && ranges.some((range) => range.from > from) ? 'deleted' : isFound
 }

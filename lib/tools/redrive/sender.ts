@@ -11,6 +11,8 @@ import type { Millis } from '../../common/ids.ts'
 import { hasBatch, newProducer, writeBatch } from './batches.ts'
 import { exists, type Ledger } from './ledger.ts'
 import type { Planned, RedrivePlanner, Sendable } from './plan.ts'
+import { plural } from '../../common/quantities.ts'
+import { exit, Failure } from '../common/failure.ts'
 
 /** The limits of a round, and of one batch in it. */
 const [maxRecords, maxRoundBytes, maxBatchBytes] = [1000, 8 * 1024 * 1024, 512 * 1024]
@@ -43,24 +45,32 @@ export class RedriveSender {
     const [cluster, timeoutMs, round] = [this.#cluster, this.#timeoutMs, this.#ledger.round]
     if (round === undefined) return 0
     let written = 0
+    let uncertain = 0
     for (const { entries, topicId, ...target } of round.batches) {
       if (!(await exists(cluster, target.topic, timeoutMs)) || cluster.knownTopic(target.topic)?.id !== topicId)
         continue
-      if (await hasBatch(cluster, target, round.producer, timeoutMs)) {
+      const found = await hasBatch(cluster, target, round.producer, timeoutMs)
+      if (found === true) {
         this.#ledger.add(entries)
         continue
       }
       // Reuse the earlier run's producer id. If that run is still alive, the leader then discards the second copy.
       const letters = await planner.reread(entries)
       const records = letters.map(({ content }) => content)
-      if (records.length === 0) continue
+      if (found === 'deleted') uncertain += records.length
+      if (records.length === 0 || found === 'deleted') continue
       const problem = await writeBatch(cluster, { ...target, producer: round.producer }, records, timeoutMs)
       if (problem !== undefined) continue
       this.#ledger.add(letters.map(({ entry }) => entry))
       written += letters.length
     }
     await this.#ledger.commit(undefined)
-    return written
+    if (uncertain === 0) return written
+    const message = `an interrupted run may have sent ${plural(uncertain, 'dead letter')}, but the target's records from that time were deleted.`
+    throw new Failure(exit.conflict, message, {
+      advice:
+        'The next run sends them, possibly for the second time. Preview it without --execute, and exclude them with --where.',
+    })
   }
 
   async add(letter: Sendable): Promise<void> {

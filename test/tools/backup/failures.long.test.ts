@@ -201,6 +201,7 @@ t.test('RestoreRecords accepts only valid batches for a reserved topic, and may 
     [{ endOffset: 2 ** 52 }, 'INVALID_RECORD'],
     [{}, 'NONE'],
     [{}, 'NONE'],
+    [{ batches: buildBatch([{ value: null }, { value: null }]) }, 'OFFSET_OUT_OF_RANGE'],
     [{ startOffset: 2 }, 'OFFSET_OUT_OF_RANGE'],
   ] as const) {
     const response = await (await client.anyBroker()).request(restoreRecords, { ...valid, ...change }, unadvertised)

@@ -39,10 +39,12 @@ const task = {
   report: nothing,
   started: nothing,
 }
+await task.state.start()
 /** Defines a sink without settings, which `open` creates. */
 const sinkOf = (open) => defineSink({ name: 'test', classes: [], settings: {}, open: async (context) => open(context) })
 const configOf = (topics: string, more = {}) => new Map(Object.entries({ 'connector.class': 'test', topics, ...more }))
 t.teardown(() => {
+  task.state.close()
   shared.close()
   return Promise.all([cluster.stop(), removeFolder(folder)])
 })

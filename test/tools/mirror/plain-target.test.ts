@@ -39,6 +39,7 @@ async function setup(t: Test) {
       rename: (topic) => topic,
       translates: () => true,
       onRetry: (error) => failures.push(error),
+      onProblem: (message) => failures.push(new Error(message)),
     })
   return { bootstrapServers: servers[1].bootstrap, here, there, producer, failures, start }
 }
@@ -81,10 +82,11 @@ t.test('a partition that is retried during a rebalance is copied only once', asy
   PartitionMirror.prototype.start = async function (this: PartitionMirror, first) {
     if (++starts === 1) throw new ResponseError('LEADER_NOT_AVAILABLE', '')
     const isFirstRetry = starts === 2
-    await startCopy.call(this, first)
-    if (!isFirstRetry) return
+    const position = await startCopy.call(this, first)
+    if (!isFirstRetry) return position
     await until('others have copied', () => isReleased)
     setImmediate(() => (hasResumed = true))
+    return position
   }
   const copied = async (): Promise<number | undefined> => (await there.listOffsets([place], 'latest'))[0]?.nextOffset
   const send = (count: number): Promise<unknown> =>

@@ -34,7 +34,9 @@ export async function restoreRecords({ replicas, logs, clock }: RestoreDeps, req
     throw new ApiError('LEADER_NOT_AVAILABLE', `${name} is not reserved for this restore`)
   if (log.logEndOffset < request.previousEndOffset)
     throw new ApiError('OFFSET_OUT_OF_RANGE', `${name} has lost restored records from offset ${log.logEndOffset} on`)
-  const batches = received.filter((batch) => recordBatch.baseOffset(batch) >= log.logEndOffset)
+  const batches = received.filter((batch) => recordBatch.nextOffset(batch) > log.logEndOffset)
+  if (batches[0] !== undefined && recordBatch.baseOffset(batches[0]) < log.logEndOffset)
+    throw new ApiError('OFFSET_OUT_OF_RANGE', `${name} ends at offset ${log.logEndOffset}, which is inside a batch`)
   const last = batches.at(-1)
   const recordsEnd = last === undefined ? log.logEndOffset : recordBatch.nextOffset(last)
   if (recordsEnd < request.endOffset) {

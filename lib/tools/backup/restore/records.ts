@@ -10,8 +10,8 @@ import { concurrentPartitions, partitionsOf, readBatches, type RestoredPartition
 import type { RestoreJob } from './job.ts'
 
 /** The limits for the bytes and batches in one request, so that no request keeps a broker busy for long. */
-const requestBytes = 1 << 20
-const requestBatches = 1000
+export const requestBytes = 1 << 20
+export const requestBatches = 1000
 
 /** Writes the records of all restored topics. Throws Failure, ResponseError and ClientError. */
 export async function writeRecords(job: RestoreJob): Promise<void> {
@@ -32,7 +32,7 @@ async function writePartition(
 ): Promise<void> {
   const { topic, partition, startOffset, endOffset } = saved
   const target = { topic: topic.name, partition, restoreId: topic.restoreId, timeoutMs: job.timeoutMs, batches: [] }
-  let end = await append(job, { ...target, previousEndOffset: 0 })
+  let end = await appendRestored(job, { ...target, previousEndOffset: 0 })
   for (const extent of allExtents(saved)) {
     for (const batches of inRequests(extent.endOffset <= end ? [] : await readBatches(job, saved, extent))) {
       for (const batch of batches) {
@@ -40,11 +40,11 @@ async function writePartition(
         // An expired tombstone could be removed together with its old value while a reader is between the two.
         clearDeleteHorizon(batch)
       }
-      end = await append(job, { ...target, previousEndOffset: end, batches })
+      end = await appendRestored(job, { ...target, previousEndOffset: end, batches })
     }
     written(extent)
   }
-  await append(job, { ...target, previousEndOffset: end, startOffset, endOffset: endOffset + job.offsetGap })
+  await appendRestored(job, { ...target, previousEndOffset: end, startOffset, endOffset: endOffset + job.offsetGap })
 }
 
 function* inRequests(batches: readonly Buffer[]): Generator<readonly Buffer[]> {
@@ -59,7 +59,11 @@ function* inRequests(batches: readonly Buffer[]): Generator<readonly Buffer[]> {
   if (bytes > 0) yield batches.slice(start)
 }
 
-function append({ cluster, timeoutMs }: RestoreJob, request: RequestInput<typeof restoreRecords>): Promise<Offset> {
+/** Sends RestoreRecords to the partition's leader, and returns the end of its log. Throws KafkaError. */
+export function appendRestored(
+  { cluster, timeoutMs }: Pick<RestoreJob, 'cluster' | 'timeoutMs'>,
+  request: RequestInput<typeof restoreRecords>,
+): Promise<Offset> {
   const attempt = async (): Promise<Offset> => {
     try {
       const connection = await cluster.broker(await cluster.leaderOf(request.topic, request.partition))

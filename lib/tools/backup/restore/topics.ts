@@ -103,7 +103,13 @@ async function requireUsable(
 }
 
 /** Opens all topics for producers in a single request, so that a restore is either finished or can be resumed. */
-export async function releaseTopics({ cluster, timeoutMs, topics }: RestoreJob): Promise<void> {
+export async function releaseTopics({
+  cluster,
+  timeoutMs,
+  topics,
+}: Pick<RestoreJob, 'cluster' | 'timeoutMs'> & {
+  readonly topics: readonly { readonly name: string }[]
+}): Promise<void> {
   const configs = [{ name: restoringConfig, value: null, configOperation: deleteOperation }]
   const resources = topics.map(({ name }) => ({ resourceType: topicResource, resourceName: name, configs }))
   await retryChange(cluster, timeoutMs, async (connection) => {

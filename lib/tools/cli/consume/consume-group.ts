@@ -32,7 +32,8 @@ export async function consumeGroup(
   write: RecordWriter,
   flags: ConsumeFlags,
 ): Promise<number> {
-  const offsetReset = offsetResetOf(flags, '--group')
+  const offsetReset =
+    flags.from === 'committed' && flags.partition === undefined ? 'none' : offsetResetOf(flags, '--group')
   return withCluster(flags, async (cluster, timeoutMs) => {
     const isolation = isolationOf(flags)
     const ends = await endsOf(cluster, topics, isolation, timeoutMs)
@@ -50,6 +51,7 @@ export async function consumeGroup(
       protocol: flags.groupProtocol ?? 'newest',
       instanceId: flags.instance,
       autoCommitMs: 1000,
+      retainOffsets: true,
       maxPollIntervalMs: 300_000,
       commitTimeoutMs: timeoutMs,
       consumer: { isolation, retryTimeoutMs: Math.max(timeoutMs, 30_000) },

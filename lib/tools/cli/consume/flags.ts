@@ -30,7 +30,7 @@ export const declareConsume = (program: CliCommand) =>
     )
     .option(
       '--from <place>',
-      'beginning, end, an offset, -N for the last N records of each partition, or a time; with a group, applies only to partitions without a committed offset',
+      'beginning, end, an offset, -N for the last N records of each partition, or a time; with a group, applies only to partitions without a committed offset, for which "committed" fails',
       'beginning',
     )
     .option('-p, --partition <numbers>', 'only these partitions', integers(0))

@@ -7,16 +7,19 @@ import { decodedBatch, type FetchedBatch } from '../../../client/consumer/fetche
 import { type Range, rangesFrom, readBatches, type Start, wholeRanges } from '../../../client/consumer/ranges.ts'
 import type { RecordChange } from '../../../client/producer/copy-records.ts'
 import { withCluster } from '../shared/with-cluster.ts'
-import { noSuchTopic, usageFailure } from '../../common/failure.ts'
+import { failureOf, noSuchTopic, usageFailure } from '../../common/failure.ts'
 import { bytes, duration, plural } from '../../../common/quantities.ts'
 import { printJson, Progress, progressText, say } from '../shared/output.ts'
 import { checkOffset, parsePosition } from '../consume/consume.ts'
 import { jsonLines } from '../shared/record-format.ts'
 import { readTopicStates } from '../../topics-file/topic-states.ts'
 import { topicsFile } from '../../topics-file/write.ts'
-import { type DumpFormat, DumpWriter } from '../../dump/dump-file.ts'
+import { type DumpedOffset, type DumpFormat, type DumpHeader, DumpWriter } from '../../dump/dump-file.ts'
 import { writeChunks } from '../../dump/dump-streams.ts'
 import { loadRecordMap } from '../shared/record-map.ts'
+import { fetchOffsets } from '../../../client/admin/group-offsets.ts'
+import { GroupCoordinator } from '../../../client/group-coordinator.ts'
+import { inheritedBy } from '../../topics-file/copy-rules.ts'
 
 /** The range to dump from each partition. */
 interface Span {
@@ -66,15 +69,10 @@ async function* dumpChunks(
   if (missing !== undefined) throw noSuchTopic(missing)
   const writer = new DumpWriter()
   // Read the group offsets before the end offsets, so that no group is ahead of the dumped records.
-  const offsets = await offsetsByGroup(cluster, new Set(states.keys()), timeoutMs)
-  const groups = Object.fromEntries(
-    Array.from(offsets, ([group, groupOffsets]) => [
-      group,
-      groupOffsets.map(({ topic, partition, offset, metadata }) => ({ topic, partition, offset, metadata })),
-    ]),
-  )
+  const groups = await groupsOf(cluster, new Set(states.keys()), timeoutMs)
+  const inherited = Object.fromEntries(Array.from(states, ([name, state]) => [name, inheritedBy(state)]))
   const { topics } = topicsFile(states.values())
-  writer.line({ dump: { version: 1, format, time: new Date().toISOString() }, topics, groups })
+  writer.line({ dump: { version: 1, format, time: new Date().toISOString() }, topics, inherited, groups })
   const partitions = Array.from(states.values(), ({ name, replicas }) => [name, replicas.length] as const)
   const ranges = await Promise.all(partitions.map(([topic, size]) => rangesOf(cluster, topic, size, span, timeoutMs)))
   const progress = new Progress()
@@ -94,6 +92,34 @@ async function* dumpChunks(
   yield writer.end(tally.records)
 }
 
+/** Returns the stable offsets of all groups. Only a transaction with offsets in these topics can delay it. */
+async function groupsOf(
+  cluster: Cluster,
+  topics: ReadonlySet<string>,
+  timeoutMs: number,
+): Promise<DumpHeader['groups']> {
+  const groups = new Map<string, readonly DumpedOffset[]>()
+  for (const { groupId, isShare, offsets, error } of await offsetsByGroup(cluster, topics, timeoutMs)) {
+    if (offsets.length === 0 && error === undefined) continue
+    if (isShare) {
+      say(`samsa: warning: a dump does not include share group "${groupId}".`)
+      continue
+    }
+    try {
+      if (error !== undefined) throw error
+      const stable = await fetchOffsets(new GroupCoordinator(cluster, groupId), offsets, timeoutMs)
+      groups.set(
+        groupId,
+        stable.map(({ leaderEpoch: _, ...offset }) => offset),
+      )
+    } catch (cause) {
+      const failure = failureOf(cause)
+      throw failure.with({ message: `cannot read the offsets of group "${groupId}": ${failure.message}` })
+    }
+  }
+  return Object.fromEntries(groups)
+}
+
 async function rangesOf(
   cluster: Cluster,
   topic: string,
@@ -102,7 +128,13 @@ async function rangesOf(
   timeoutMs: number,
 ): Promise<readonly Range[]> {
   const partitions = Array.from({ length: size }, (_, partition) => ({ topic, partition }))
+  const written = await wholeRanges(cluster, partitions, timeoutMs, 'readUncommitted')
   const whole = await wholeRanges(cluster, partitions, timeoutMs)
+  for (const { partition, to } of whole)
+    if (to < (written[partition]?.to ?? 0))
+      say(
+        `samsa: warning: a transaction is open in ${topic}/${partition}, so the dump has no records from offset ${to} on.`,
+      )
   checkOffset(from, whole)
   const [ranges, rests] = await Promise.all([
     rangesFrom(cluster, whole, from, timeoutMs),

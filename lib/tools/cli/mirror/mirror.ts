@@ -1,229 +1,239 @@
-/** `samsa mirror`: creates the topics in the target, and keeps a mirror running. */
-import type { MirrorFlags } from './flags.ts'
-import { fetchOffsets } from '../../../client/admin/group-offsets.ts'
+/** `samsa mirror run`: creates the topics in the target, and keeps a mirror running. */
+import { committedOffsets } from '../../../client/admin/group-offsets.ts'
+import { isTransient } from '../../../client/errors.ts'
 import { GroupCoordinator } from '../../../client/group-coordinator.ts'
-import { schemasTopic } from '../../../common/topic-names.ts'
-import { requireSeparateRegistries } from '../shared/schemas-topic.ts'
-import { describeCluster } from '../../../client/admin/topics.ts'
-import type { Cluster } from '../../../client/cluster.ts'
 import { hasTransactions } from '../../../client/producer/transactional-producer.ts'
-import { Mirror, type MirrorStatus } from '../../mirror/mirror.ts'
-import { applyTopics } from '../topic/apply.ts'
-import { permission, showPreview } from '../shared/dry-run.ts'
-import { reportFailures, withCluster } from '../shared/with-cluster.ts'
-import { exit, failureOf, noSuchTopic, usageFailure } from '../../common/failure.ts'
-import { onInterrupt } from '../shared/interruption.ts'
+import { partitionKey } from '../../../client/topic-partition.ts'
 import { bytes, count, plural } from '../../../common/quantities.ts'
-import { printJson, Progress, say } from '../shared/output.ts'
-import { parseTopics } from '../../topics-file/parse.ts'
-import { readTopicStates } from '../../topics-file/topic-states.ts'
-import { topicsFile } from '../../topics-file/write.ts'
+import { schemasTopic } from '../../../common/topic-names.ts'
+import { delay } from '../../../io/delay.ts'
+import { exit, type Failure, failureOf, usageFailure } from '../../common/failure.ts'
+import { Mirror, type MirrorOptions, type MirrorStatus } from '../../mirror/mirror.ts'
+import { partitionName, type Route } from '../../mirror/route.ts'
+import type { CopyPlan } from '../../topics-file/copy-plan.ts'
+import { permission, showPreview } from '../shared/dry-run.ts'
+import { onInterrupt } from '../shared/interruption.ts'
+import { printJson, say, sayFailure } from '../shared/output.ts'
 import { loadRecordMap } from '../shared/record-map.ts'
-import { startupFailure, warnOfMissingTransactions } from '../shared/startup-failure.ts'
-import { joinedTopics, renaming, requireRenamed } from '../shared/renames.ts'
+import { requireSeparateRegistries } from '../shared/schemas-topic.ts'
+import { warnOfMissingTransactions } from '../shared/startup-failure.ts'
+import { withRoute } from './clusters.ts'
+import type { MirrorFlags } from './flags.ts'
+import { ProgressReport } from './progress-report.ts'
+import { layoutOf, requireGroups, type SelectedTopic, selectTopics } from './selection.ts'
+import { TargetSetup } from './target-setup.ts'
 
-/** How often the source is checked for new topics, partitions and configs. */
-const topicsMs = 30_000
-const statusMs = 500
+/** The shortest pause between two checks for new topics, partitions, configs and cutovers. */
+const topicsMs = 5000
+/** The pause is also this many times the duration of a check, up to a limit, to spare clusters with many topics. */
+const [topicsPauseFactor, maxTopicsMs] = [20, 30_000]
+const statusMs = 100
+/** Every problem is printed when it occurs, but only this many are kept for the result. */
+const maxListedProblems = 100
 
-/** Mirrors until it is interrupted, or until `--exit-at-end` ends it. */
+type Writing = Pick<MirrorOptions, 'change' | 'isTransactional'>
+
+/** Mirrors until it is interrupted, until all topics are cut over, or until `--exit-at-end` ends it. */
 export async function mirror(flags: MirrorFlags): Promise<number> {
-  const { from, to } = flags
-  if (from === undefined && to === undefined)
-    throw usageFailure(
-      'neither a source nor a target was specified.',
-      'Specify the source with --from, the target with --to, or both.',
-    )
-  const withBootstrap = (bootstrap: string | undefined, addressFlag: string) =>
-    bootstrap === undefined ? flags : { ...flags, bootstrap, addressFlag }
-  return withCluster(withBootstrap(from, '--from'), (source, timeoutMs) =>
-    withCluster(withBootstrap(to, '--to'), async (target) => {
-      await warnOfMissingTransactions(target, timeoutMs)
-      return new MirrorCommand(source, target, flags, timeoutMs).run().catch((error: unknown) => {
-        const topics = flags.topics === undefined ? '' : ` on ${flags.topics.join(',')}`
-        throw startupFailure(error, `mirror ${flags.group}${topics}`)
-      })
-    }),
+  if (flags.keepOffsets === true && (flags.map ?? flags.append) !== undefined)
+    throw usageFailure('--keep-offsets cannot be used with --map or --append.', 'Both change the offsets of records.')
+  if (flags.append === true && flags.groups !== undefined)
+    throw usageFailure('--append cannot be used with --groups.', 'A moved group would skip the other records.')
+  return withRoute(flags, flags.dryRun === true ? 'reads' : 'changes', (route, timeoutMs) =>
+    new MirrorCommand(flags.append === true ? { ...route, translates: () => false } : route, flags, timeoutMs).run(),
   )
 }
 
 class MirrorCommand {
-  readonly #source: Cluster
-  readonly #target: Cluster
+  readonly #route: Route
   readonly #flags: MirrorFlags
   readonly #timeoutMs: number
-  readonly #progress = new Progress()
-  #mirror: Mirror | undefined
+  readonly #setup: TargetSetup
+  readonly #report: ProgressReport
+  readonly #problems: string[] = []
+  #groupFailures: readonly Failure[] = []
+  /** The selected topics that are not cut over. */
+  #topics: readonly SelectedTopic[] = []
+  #round = new AbortController()
   #isStopped = false
-  /** Whether source and target are the same cluster. */
-  #isWithin = false
-  #records = 0
-  #bytes = 0
+  #total: Pick<MirrorStatus, 'records' | 'bytes' | 'lag'> = { records: 0, bytes: 0, lag: 0 }
 
-  constructor(source: Cluster, target: Cluster, flags: MirrorFlags, timeoutMs: number) {
-    this.#source = source
-    this.#target = target
+  constructor(route: Route, flags: MirrorFlags, timeoutMs: number) {
+    this.#route = route
     this.#flags = flags
     this.#timeoutMs = timeoutMs
+    this.#setup = new TargetSetup(route, flags, timeoutMs)
+    this.#report = new ProgressReport(flags)
   }
 
   async run(): Promise<number> {
-    const { rename, json, exitAtEnd } = this.#flags
-    const change = await loadRecordMap(this.#flags.map)
-    const [source, target] = await Promise.all([this.#clusterId(this.#source), this.#clusterId(this.#target)])
-    this.#isWithin = source === target
-    if (this.#isWithin && rename === undefined)
-      throw usageFailure('source and target are the same cluster.', 'Use --rename to copy topics within one cluster.')
-    requireRenamed(rename, [...(await this.#states()).keys()])
-    this.#requireSeparate(Object.keys(await this.#topics()))
-    await this.#requireSeparateRegistries(await this.#topics())
-    if (this.#flags.dryRun === true) return this.#preview(await this.#topics())
-    const isTransactional = await hasTransactions(this.#target)
-    if (!isTransactional)
-      say('The target does not support transactions, so some records may be copied twice after a failure.')
-    else if (exitAtEnd !== true)
-      say('Consumers in the target must use isolation.level=read_committed, or they may read some records twice.')
+    const { json, exitAtEnd, dryRun, map } = this.#flags
+    const change = await loadRecordMap(map)
+    await requireGroups(this.#route, this.#flags, this.#timeoutMs)
+    const plan = await this.#updateTopics()
+    await this.#setup.applySecurity()
+    if (dryRun === true) return this.#preview(plan)
+    const writing = { change, isTransactional: await this.#usesTransactions() }
     const interrupted = onInterrupt(() => this.#stop(), ['SIGINT', 'SIGTERM'])
     try {
-      while (!this.#isStopped) {
-        const topics = await this.#topics()
-        if (exitAtEnd === true && Object.keys(topics).length === 0) break
-        const failures = await this.#applyTopics(topics)
-        if (failures !== exit.ok) return failures
-        await this.#round(topics, change, isTransactional)
-      }
+      while (!this.#isStopped && (exitAtEnd !== true || this.#topics.length > 0)) await this.#runRound(writing)
     } finally {
       interrupted.removeListeners()
-      this.#progress.clear()
+      this.#report.clear()
     }
-    if (json === true) printJson({ records: this.#records, bytes: this.#bytes })
-    else say(`Copied ${plural(this.#records, 'record')}, ${bytes(this.#bytes)}.`)
+    const problems = [...this.#problems, ...this.#groupFailures.map(({ message }) => message)]
+    const copied = `Copied ${plural(this.#total.records, 'record')}, ${bytes(this.#total.bytes)}`
+    if (json === true) printJson({ ...this.#total, problems })
+    else say(problems.length === 0 ? `${copied}.` : `${copied}, but the copy is incomplete; see the errors above.`)
+    if (problems.length > 0) return this.#groupFailures[0]?.exitCode ?? exit.failed
     return interrupted.happened() && exitAtEnd === true ? exit.interrupted : exit.ok
   }
 
-  async #preview(topics: ReturnType<typeof topicsFile>['topics']): Promise<number> {
-    const failures = await this.#applyTopics(topics, true)
-    if (failures !== exit.ok) return failures
-    const rename = renaming(this.#flags.rename)
-    const names = Object.keys(topics)
+  #preview({ steps: changes, notes }: CopyPlan): number {
+    const { rename } = this.#route
+    const names = this.#topics.map(({ name }) => name)
     const would = names.map((name) => `copy topic "${name}"${rename(name) === name ? '' : ` to "${rename(name)}"`}.`)
-    showPreview({ json: { topics: names.map(rename) }, would, notChecked: ['the records', permission] }, this.#flags)
+    const json = { topics: names.map(rename), changes, notes }
+    showPreview({ json, would, notChecked: ['the records', permission] }, this.#flags)
     return exit.ok
+  }
+
+  async #usesTransactions(): Promise<boolean> {
+    if (this.#flags.keepOffsets === true) return false
+    await warnOfMissingTransactions(this.#route.target, this.#timeoutMs)
+    const isTransactional = await hasTransactions(this.#route.target)
+    if (!isTransactional)
+      say('The target does not support transactions, so some records may be copied twice after a failure.')
+    else if (this.#flags.exitAtEnd !== true)
+      say('Consumers in the target must use isolation.level=read_committed, or they may read some records twice.')
+    return isTransactional
   }
 
   #stop(): void {
     this.#isStopped = true
-    void this.#mirror?.close()
+    this.#round.abort()
   }
 
-  async #clusterId(cluster: Cluster): Promise<string | null> {
-    return (await cluster.retry(this.#timeoutMs, () => cluster.metadata([]))).clusterId
+  /** Reads the selected topics again, and prepares the target for them. */
+  async #updateTopics(): Promise<CopyPlan> {
+    const selected = await selectTopics(this.#route, this.#flags, this.#timeoutMs)
+    const topics = selected.filter(({ state }) => state !== 'cut-over' || this.#flags.keepOffsets !== true)
+    if (layoutOf(topics) !== layoutOf(this.#topics)) await this.#requireSeparateRegistries(topics)
+    const plan = await this.#setup.applyTopics(topics)
+    this.#topics = topics
+    if (topics.length === 0 && selected.length > 0) {
+      this.#report.say('All selected topics have been cut over.')
+      this.#stop()
+    }
+    return plan
   }
 
-  /** Returns the source topics in the format of a topics file. */
-  async #topics(): Promise<ReturnType<typeof topicsFile>['topics']> {
-    const states = await this.#states()
-    return topicsFile((this.#isWithin ? this.#withoutCopies(states) : states).values()).topics
-  }
-
-  async #states(): Promise<Awaited<ReturnType<typeof readTopicStates>>> {
-    const { topics: names = null } = this.#flags
-    const states = await readTopicStates(this.#source, names, this.#timeoutMs)
-    const missing = names?.find((name) => !states.has(name))
-    if (missing !== undefined) throw noSuchTopic(missing)
-    return states
-  }
-
-  /** Excludes the copies when mirroring within one cluster, because they would otherwise be copied endlessly. */
-  #withoutCopies<T>(topics: ReadonlyMap<string, T>): ReadonlyMap<string, T> {
-    const copies = new Set(Array.from(topics.keys(), renaming(this.#flags.rename)))
-    const sources = new Map([...topics].filter(([name]) => !copies.has(name)))
-    const copy = [...topics.keys()].find((name) => copies.has(name))
-    if (copy !== undefined && (sources.size === 0 || this.#flags.topics !== undefined))
-      throw usageFailure(
-        `topic "${copy}" would be copied onto itself endlessly.`,
-        'Within one cluster, give each topic a different name with --rename, and exclude the copies with --topics.',
+  #requireSeparateRegistries(topics: readonly SelectedTopic[]): Promise<void> {
+    const { target, groupId, rename } = this.#route
+    const isResuming = async (): Promise<boolean> =>
+      (await committedOffsets(new GroupCoordinator(target, groupId), this.#timeoutMs)).some(
+        ({ topic }) => topic === schemasTopic,
       )
-    return sources
+    const unrelated = topics.filter(({ state, returnMarks }) => state === 'open' && returnMarks.length === 0)
+    return requireSeparateRegistries(
+      target,
+      unrelated.map(({ name }) => rename(name)),
+      this.#timeoutMs,
+      isResuming,
+    )
   }
 
-  /** Rejects topics that are renamed to the same target, because they would share one position and skip records. */
-  #requireSeparate(topics: readonly string[]): void {
-    const [joined] = joinedTopics(topics, renaming(this.#flags.rename))
-    if (joined === undefined) return
-    const [name, olds] = joined
-    throw usageFailure(`${olds.join(' and ')} would both become ${name}.`, 'Give each topic a distinct name.')
+  /** Mirrors the current topics until they change. */
+  async #runRound(writing: Writing): Promise<void> {
+    const round = (this.#round = new AbortController())
+    const copying = this.#topics.length === 0 ? [] : [this.#copy(writing, round.signal)]
+    const jobs = [...copying, this.#watchTopics(round.signal)].map((job) => job.finally(() => round.abort()))
+    for (const outcome of await Promise.allSettled(jobs))
+      if (outcome.status === 'rejected') throw failureOf(outcome.reason)
   }
 
-  #requireSeparateRegistries(topics: ReturnType<typeof topicsFile>['topics']): Promise<void> {
-    const isResuming = async (): Promise<boolean> => {
-      const positions = await fetchOffsets(new GroupCoordinator(this.#target, this.#flags.group), null, this.#timeoutMs)
-      return positions.some(({ topic }) => topic === schemasTopic)
+  async #watchTopics(signal: AbortSignal): Promise<void> {
+    const layout = layoutOf(this.#topics)
+    for (let pauseMs = topicsMs; layoutOf(this.#topics) === layout;) {
+      await delay(this.#route.source.deps.clock, pauseMs, signal)
+      if (signal.aborted) return
+      const startedAt = performance.now()
+      await this.#updateTopics().catch((error: unknown) => {
+        const failure = failureOf(error)
+        if (failure.exitCode !== exit.unreachable && !isTransient(failure.cause)) throw error
+        this.#report.onRetry(failure)
+      })
+      pauseMs = Math.min(maxTopicsMs, Math.max(topicsMs, topicsPauseFactor * (performance.now() - startedAt)))
     }
-    const names = Object.keys(topics).map(renaming(this.#flags.rename))
-    return requireSeparateRegistries(this.#target, names, this.#timeoutMs, isResuming)
   }
 
-  async #applyTopics(topics: ReturnType<typeof topicsFile>['topics'], isDryRun = false): Promise<number> {
-    const rename = renaming(this.#flags.rename)
-    const renamed = Object.fromEntries(Object.entries(topics).map(([name, topic]) => [rename(name), topic]))
-    const declared = parseTopics(JSON.stringify({ topics: renamed })).topics.map((topic) => ({
-      ...topic,
-      where: 'source',
-    }))
-    const { brokers } = await describeCluster(this.#target, this.#timeoutMs)
-    const failures = await applyTopics(this.#target, declared, brokers.length, this.#timeoutMs, { dryRun: isDryRun })
-    return reportFailures(failures, this.#flags)
-  }
-
-  /** Mirrors these topics until they change in the source. */
-  async #round(
-    topics: ReturnType<typeof topicsFile>['topics'],
-    change: Awaited<ReturnType<typeof loadRecordMap>>,
-    isTransactional: boolean,
-  ): Promise<void> {
-    const { group, groups, rename, exitAtEnd, verbose } = this.#flags
+  async #copy(writing: Writing, signal: AbortSignal): Promise<void> {
+    const { keepOffsets, append, exitAtEnd } = this.#flags
+    const topics = this.#topics
     const mirror = new Mirror({
-      source: this.#source,
-      target: this.#target,
-      groupId: group,
-      topics: Object.keys(topics),
-      rename: renaming(rename),
-      change,
-      translates: (groupId) => groups?.includes(groupId) ?? true,
-      isTransactional,
-      onRetry: (error) => verbose === true && say(`samsa: ${error.message} Retrying.`),
+      ...this.#route,
+      ...writing,
+      topics: topics.map(({ name }) => name),
+      reservations: new Map(keepOffsets === true ? topics.map(({ name, reservation }) => [name, reservation]) : []),
+      sharedEnds: new Map(
+        topics.flatMap(({ returnMarks }) => returnMarks.map((mark) => [partitionKey(mark), mark.offset])),
+      ),
+      appends: append === true,
+      ...(exitAtEnd === true && { measureMs: 2 * statusMs }),
+      onRetry: this.#report.onRetry,
+      onProblem: (message) => this.#addProblem(message),
     })
-    this.#mirror = mirror
-    if (this.#isStopped) void mirror.close()
-    let last = { ...mirror.status(), at: performance.now() }
-    const statusTimer = setInterval(() => {
-      const status = mirror.status()
-      const now = performance.now()
-      this.#progress.show(() => statusText(status, last, now - last.at))
-      if (now - last.at > 2000) last = { ...status, at: now }
-      if (exitAtEnd === true && status.isCaughtUp) this.#stop()
+    signal.addEventListener('abort', () => void mirror.close())
+    const timer = this.#watchStatus(mirror)
+    await mirror.run().finally(() => clearInterval(timer))
+    this.#showGroupFailures(mirror.status())
+    this.#total = this.#totalWith(mirror.status())
+  }
+
+  #watchStatus(mirror: Mirror): NodeJS.Timeout {
+    let last = { ...this.#total, at: performance.now() }
+    let [rates, unblockedAt] = ['', last.at]
+    return setInterval(() => {
+      const [status, now] = [mirror.status(), performance.now()]
+      const { partitions, lag, blocked, isCaughtUp } = status
+      const total = this.#totalWith(status)
+      if (now - last.at > 2000) {
+        const rate = (of: 'records' | 'bytes'): number => ((total[of] - last[of]) / (now - last.at)) * 1000
+        rates = `, ${count(rate('records'))} records/s, ${bytes(rate('bytes'))}/s`
+        last = { ...total, at: now }
+      }
+      const lagText = `lag ${lag === null ? 'unknown' : count(lag)}`
+      this.#report.show(`${plural(partitions, 'partition')}, ${plural(total.records, 'record')}${rates}, ${lagText}`, {
+        partitions,
+        ...total,
+      })
+      this.#showGroupFailures(status)
+      if (blocked.length === 0) unblockedAt = now
+      if (this.#flags.exitAtEnd !== true || this.#isStopped) return
+      if (!isCaughtUp && now - unblockedAt < this.#timeoutMs) return
+      for (const partition of blocked)
+        this.#addProblem(
+          `the last records of ${partitionName(partition)} were not copied, because a transaction is open in the source.`,
+        )
+      this.#stop()
     }, statusMs)
-    const topicsTimer = setInterval(() => {
-      void this.#topics()
-        .then((now) => (JSON.stringify(now) === JSON.stringify(topics) ? undefined : mirror.close()))
-        .catch(() => undefined)
-    }, topicsMs)
-    try {
-      await mirror.run()
-    } catch (error) {
-      throw failureOf(error)
-    } finally {
-      clearInterval(statusTimer)
-      clearInterval(topicsTimer)
-      const { records, bytes: size } = mirror.status()
-      this.#records += records
-      this.#bytes += size
+  }
+
+  #totalWith({ records, bytes: size, lag }: MirrorStatus): Pick<MirrorStatus, 'records' | 'bytes' | 'lag'> {
+    return { records: this.#total.records + records, bytes: this.#total.bytes + size, lag }
+  }
+
+  #addProblem(message: string): void {
+    this.#report.say(`samsa: ${message}`)
+    if (this.#problems.length < maxListedProblems) this.#problems.push(message)
+  }
+
+  #showGroupFailures({ groupFailures }: MirrorStatus): void {
+    const shown = new Set(this.#groupFailures.map(({ message }) => message))
+    this.#groupFailures = groupFailures
+    for (const failure of groupFailures.filter(({ message }) => !shown.has(message))) {
+      this.#report.clear()
+      sayFailure(failure, this.#flags)
     }
   }
-}
-
-function statusText(now: MirrorStatus, before: MirrorStatus, ms: number): string {
-  const rate = (of: 'records' | 'bytes'): number => ((now[of] - before[of]) / Math.max(1, ms)) * 1000
-  return `${plural(now.partitions, 'partition')}, ${plural(now.records, 'record')}, ${count(rate('records'))} records/s, ${bytes(rate('bytes'))}/s, lag ${count(now.lag)}`
 }

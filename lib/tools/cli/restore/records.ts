@@ -2,7 +2,13 @@
 import { computedCrc, storedCrc } from '../../../common/record-batch.ts'
 import { type ConsumedRecord, wholeBatch } from '../../../client/consumer/fetched-batches.ts'
 import { type RecordJson, recordOfJson } from '../../../client/consumer/record-json.ts'
-import { copyBatch, copyRecords, type CopiedRun, type RecordChange } from '../../../client/producer/copy-records.ts'
+import {
+  copyBatch,
+  copyRecords,
+  type CopiedRun,
+  producedBatches,
+  type RecordChange,
+} from '../../../client/producer/copy-records.ts'
 import type { BatchingProducer } from '../../../client/producer/producer.ts'
 import { type NamedPartition, partitionKey } from '../../../client/topic-partition.ts'
 import {
@@ -12,6 +18,8 @@ import {
   type DumpReader,
   parseLine,
 } from '../../dump/dump-file.ts'
+import { loadCodecs } from '../../../protocol/records/codecs.ts'
+import { mergeBatches } from '../../../protocol/records/merge.ts'
 
 /** How records are transformed and tracked while they are restored. */
 export interface CopyOptions {
@@ -25,6 +33,7 @@ export interface CopyOptions {
 interface Pending {
   readonly from: NamedPartition
   records: ConsumedRecord[]
+  batches: Buffer[]
   bytes: number
 }
 
@@ -52,11 +61,20 @@ export class RecordRestorer {
 
   /** Copies all records, or stops early when `isStopped` returns true. Throws Failure if the dump is corrupt. */
   async copy(name: string, isStopped: () => boolean): Promise<void> {
+    if (this.#format === 'batches') await loadCodecs()
+    try {
+      await this.#read(name, isStopped)
+    } finally {
+      // The records before a damaged part of the dump are restored too.
+      if (!isStopped()) for (const buffered of this.#pending.values()) await this.#write(buffered)
+    }
+  }
+
+  async #read(name: string, isStopped: () => boolean): Promise<void> {
     while (!isStopped()) {
       const line = this.#reader.line() ?? (await this.#reader.nextLine())
       const isEnd = line?.toString('latin1', 0, 7) === '{"end":'
       if (line === undefined || isEnd) {
-        for (const buffered of this.#pending.values()) await this.#write(buffered)
         if (line === undefined) throw truncatedDumpFailure(name, this.count)
         if (this.#reader.isEnd(line, this.count)) return
         throw corruptDumpFailure(name, this.count)
@@ -69,39 +87,50 @@ export class RecordRestorer {
   async #copyBatch(line: Buffer, name: string): Promise<void> {
     const place = parseLine<BatchLine>(line)
     if (place === undefined) throw corruptDumpFailure(name, this.count)
-    const { topic, partition, records } = place
     const bytes = await this.#reader.bytes(place.bytes)
     if (bytes === undefined) throw truncatedDumpFailure(name, this.count)
     if (storedCrc(bytes) !== computedCrc(bytes)) throw corruptDumpFailure(name, this.count)
-    this.count += records
-    const batch = wholeBatch(place, bytes)
-    const to = { topic: this.#options.rename(topic), partition }
-    await copyBatch(this.#producer, to, batch, this.#options.change, (run) => this.#options.copied(to, run))
+    this.count += place.records
+    const pending = this.#pendingOf(place)
+    pending.batches.push(bytes)
+    await this.#added(pending, bytes.length)
   }
 
   async #addRecord(line: Buffer, name: string): Promise<void> {
     const json = parseLine<RecordJson>(line)
     if (json?.headers === undefined) throw corruptDumpFailure(name, this.count)
     this.count++
-    const { topic, partition } = json
-    const key = partitionKey({ topic, partition })
-    let pending = this.#pending.get(key)
-    if (pending === undefined) this.#pending.set(key, (pending = { from: { topic, partition }, records: [], bytes: 0 }))
+    const pending = this.#pendingOf(json)
     pending.records.push(recordOfJson(json))
-    pending.bytes += line.length
-    this.#pendingBytes += line.length
+    await this.#added(pending, line.length)
+  }
+
+  #pendingOf({ topic, partition }: NamedPartition): Pending {
+    const from = { topic, partition }
+    let pending = this.#pending.get(partitionKey(from))
+    if (pending === undefined)
+      this.#pending.set(partitionKey(from), (pending = { from, records: [], batches: [], bytes: 0 }))
+    return pending
+  }
+
+  async #added(pending: Pending, bytes: number): Promise<void> {
+    pending.bytes += bytes
+    this.#pendingBytes += bytes
     if (pending.bytes >= batchBytes) await this.#write(pending)
     else if (this.#pendingBytes >= maxPendingBytes)
       for (const buffered of this.#pending.values()) await this.#write(buffered)
   }
 
   async #write(pending: Pending): Promise<void> {
-    const { from, records } = pending
+    const { from, records, batches } = pending
     const { change, rename, copied } = this.#options
     this.#pendingBytes -= pending.bytes
     pending.records = []
+    pending.batches = []
     pending.bytes = 0
     const to = { topic: rename(from.topic), partition: from.partition }
+    for (const bytes of mergeBatches(batches, 0, producedBatches))
+      await copyBatch(this.#producer, to, wholeBatch(from, bytes), change, (run) => copied(to, run))
     const kept = change === undefined ? records : records.flatMap((record) => change(record, from))
     await copyRecords(this.#producer, to, kept, (run) => copied(to, run))
   }

@@ -1,12 +1,11 @@
 /** `samsa restore`: creates the topics of a dump, writes its records, and commits the offsets of its groups. */
 import { stat } from 'node:fs/promises'
 import type { RestoreFlags } from './flags.ts'
-import { partitionBounds } from '../../../client/admin/group-offsets.ts'
-import { describeCluster } from '../../../client/admin/topics.ts'
+import { wholeRanges } from '../../../client/consumer/ranges.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { BatchingProducer } from '../../../client/producer/producer.ts'
 import { partitionKey } from '../../../client/topic-partition.ts'
-import { applyTopics } from '../topic/apply.ts'
+import { applyCopyPlan } from '../topic/copied-topics.ts'
 import { reportFailures, withCluster } from '../shared/with-cluster.ts'
 import { exit, Failure, failureOf, usageFailure } from '../../common/failure.ts'
 import { duration, plural } from '../../../common/quantities.ts'
@@ -20,6 +19,9 @@ import { RecordRestorer } from './records.ts'
 import { joinedTopics, renaming, requireRenamed } from '../shared/renames.ts'
 import { showPreview } from '../shared/dry-run.ts'
 import { requireSeparateRegistries } from '../shared/schemas-topic.ts'
+import { planCopies } from '../../topics-file/copy-plan.ts'
+import { readTopicStates } from '../../topics-file/topic-states.ts'
+import type { Step } from '../../topics-file/plan.ts'
 
 /** Restores a backup or a dump, and returns the exit code. */
 export async function restore(source: string, flags: RestoreFlags): Promise<number | void> {
@@ -54,9 +56,11 @@ async function restoreDump(file: string, flags: RestoreFlags): Promise<number> {
     const tally = { records: 0, bytes: 0 }
     const progress = new Progress()
     const producer = new BatchingProducer(cluster, {
-      onOutcome: ({ error, records, bytes }) => {
+      onOutcome: (outcome) => {
+        const { error, records, bytes } = outcome
         failure ??= error
         if (error !== undefined) return
+        offsets.written(outcome)
         tally.records += records
         tally.bytes += bytes
         progress.show(() => progressText(tally, performance.now() - startedAt))
@@ -103,7 +107,10 @@ function renamed(header: DumpHeader, rename: (topic: string) => string): DumpHea
     const moved = offsets.map((offset) => ({ ...offset, topic: rename(offset.topic) }))
     return [group, moved.filter(({ topic }) => !joined.has(topic))] as const
   })
-  return { ...header, topics: Object.fromEntries(topics), groups: Object.fromEntries(groups) }
+  const inherited = Object.fromEntries(
+    Object.entries(header.inherited ?? {}).map(([name, configs]) => [rename(name), configs]),
+  )
+  return { ...header, inherited, topics: Object.fromEntries(topics), groups: Object.fromEntries(groups) }
 }
 
 /**
@@ -111,7 +118,7 @@ function renamed(header: DumpHeader, rename: (topic: string) => string): DumpHea
  */
 async function createTopics(
   cluster: Cluster,
-  { topics, groups }: DumpHeader,
+  { topics, inherited, groups }: DumpHeader,
   file: string,
   flags: RestoreFlags,
   timeoutMs: number,
@@ -119,15 +126,24 @@ async function createTopics(
   const parsed = parseTopics(JSON.stringify({ topics }))
   const [mistake] = parsed.mistakes
   if (mistake !== undefined) throw usageFailure(`${file}: ${mistake.text}`)
-  const { brokers } = await describeCluster(cluster, timeoutMs)
-  const overrides = Object.fromEntries(flags.config ?? [])
-  const declared = parsed.topics.map((topic) => ({
-    ...topic,
-    configs: { ...topic.configs, ...overrides },
-    where: file,
+  const declared = parsed.topics.map(({ name, partitions = 1, replicas = 1, configs }) => ({
+    name,
+    partitions,
+    replicas,
+    own: configs,
+    inherited: inherited?.[name] ?? {},
   }))
   if (flags.append !== true) await requireEmpty(cluster, declared, timeoutMs)
-  const failures = await applyTopics(cluster, declared, brokers.length, timeoutMs, { dryRun: flags.dryRun })
+  const existing = await readTopicStates(cluster, Object.keys(topics), timeoutMs)
+  const configs = Object.fromEntries(flags.config ?? [])
+  const plan = await planCopies(declared, { cluster, existing, configs, where: file, timeoutMs })
+  // New topics that only get the settings of the dump and the flags need no explanation.
+  const isExpected = (step: Step): boolean =>
+    step.kind === 'create' &&
+    step.replicas === topics[step.topic]?.replicas &&
+    Object.keys(step.configs).every((name) => name in configs || inherited?.[step.topic]?.[name] === undefined)
+  const steps = flags.dryRun !== true && plan.steps.every(isExpected) ? [] : plan.steps
+  const failures = await applyCopyPlan(cluster, { ...plan, steps }, timeoutMs, flags)
   if (failures.length > 0) return reportFailures(failures, flags)
   if (flags.dryRun === true) {
     const would = [
@@ -139,7 +155,9 @@ async function createTopics(
     return exit.ok
   }
   const bounds = await boundsOf(cluster, declared, timeoutMs)
-  return new Map(bounds.map((bound) => [partitionKey(bound), bound.end ?? 0]))
+  if (Object.keys(groups).length > 0 && bounds.some(({ from, to }) => from < to))
+    say('samsa: warning: the restored groups will continue after the records that the topics already have.')
+  return new Map(bounds.map((bound) => [partitionKey(bound), bound.to]))
 }
 
 interface SizedTopic {
@@ -151,7 +169,7 @@ function boundsOf(cluster: Cluster, topics: readonly SizedTopic[], timeoutMs: nu
   const partitions = topics.flatMap(({ name: topic, partitions: size = 0 }) =>
     Array.from({ length: size }, (_, partition) => ({ topic, partition })),
   )
-  return partitionBounds(cluster, partitions, timeoutMs)
+  return cluster.retryTopic(timeoutMs, () => wholeRanges(cluster, partitions, timeoutMs, 'readUncommitted'))
 }
 
 async function requireEmpty(cluster: Cluster, topics: readonly SizedTopic[], timeoutMs: number): Promise<void> {
@@ -159,7 +177,7 @@ async function requireEmpty(cluster: Cluster, topics: readonly SizedTopic[], tim
   const existing = infos
     .filter(({ error }) => error === 'NONE')
     .map(({ name, partitions }) => ({ name, partitions: partitions.length }))
-  const full = (await boundsOf(cluster, existing, timeoutMs)).find(({ start, end }) => start !== end)
+  const full = (await boundsOf(cluster, existing, timeoutMs)).find(({ from, to }) => from !== to)
   if (full === undefined) return
   throw new Failure(exit.conflict, `topic "${full.topic}" already has records.`, {
     advice: 'Delete it, choose another name with --rename, or add the records with --append.',

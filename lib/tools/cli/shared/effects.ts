@@ -30,7 +30,7 @@ const destroys = (parent: string, ...names: readonly string[]) => all<Effect>('d
 /** The effects by command name. A command that only writes a new file, such as a backup, counts as reading. */
 export const effects: Readonly<Record<string, Rule<Effect>>> = {
   ...reads('', 'status', 'logs', 'sql', 'explain', 'ps', 'page', 'top', 'dump', 'lag', 'completion', 'complete'),
-  ...changes('', 'up', 'restart', 'exec', 'fixture', 'produce', 'http', 'mirror'),
+  ...changes('', 'up', 'restart', 'exec', 'fixture', 'produce', 'http'),
   consume: ({ group, shareGroup }) => ((group ?? shareGroup) === undefined ? 'reads' : 'changes'),
   down: withFlag('wipe', 'destroys', 'changes'),
   redrive: withFlag('execute', 'changes'),
@@ -61,6 +61,8 @@ export const effects: Readonly<Record<string, Rule<Effect>>> = {
   'group reset': withFlag('execute', 'destroys'),
   'leader elect': withFlag('unclean', 'destroys', 'changes'),
   ...reads('log', 'dump', 'verify'),
+  ...reads('mirror', 'status'),
+  ...changes('mirror', 'run', 'cutover'),
   ...changes('node', 'start'),
   ...reads('profile', 'list'),
   ...changes('profile', 'create', 'use'),
@@ -114,10 +116,12 @@ export function effectOf(command: string, invocation: Invocation): Effect {
 
 /** Returns the effect on the selected cluster, or undefined if the command's own flags name all that it works on. */
 export function effectOnCluster(command: string, invocation: Invocation): Effect | undefined {
-  const { data, bootstrapController, registry, from, to } = invocation
+  const { data, bootstrapController, registry } = invocation
   if ((data ?? bootstrapController) !== undefined) return undefined
   if (command.startsWith('schema ') && registry !== undefined) return undefined
-  if (command === 'mirror' && to !== undefined) return from === undefined ? 'reads' : undefined
+  const isNamed = (side: string): boolean =>
+    ['', 'Config', 'Profile'].some((kind) => invocation[side + kind] !== undefined)
+  if (command.startsWith('mirror ') && isNamed('to')) return isNamed('from') ? undefined : 'reads'
   return effectOf(command, invocation)
 }
 

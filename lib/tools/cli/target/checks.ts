@@ -52,7 +52,8 @@ export async function withCheckedTarget<Flags extends CheckedFlags>(
   return code
 }
 
-function rejectIfReadOnly({ profile }: Target, effect: Effect): void {
+/** Throws Failure if the target is a read-only profile, and the effect may change its cluster. */
+export function rejectIfReadOnly({ profile }: Target, effect: Effect): void {
   if (effect === 'reads' || profile?.readOnly !== true) return
   throw new Failure(exit.denied, `profile "${profile.name}" is read-only, and this command can change its cluster.`, {
     advice: 'Select another profile with --profile; "samsa profile list" shows all profiles.',

@@ -17,6 +17,7 @@ import { Standbys } from './standbys.ts'
 import { collectShapes, compareShapes, lastShapes, type StateShapes } from './state-shapes.ts'
 import { fetchNotes, hasRoomFor } from './task-notes.ts'
 import { Worker } from './worker.ts'
+import { noteFirstCommit, requireFirstRun } from './lost-offsets.ts'
 
 /** Settings for `runTasks`. */
 export interface RunSettings {
@@ -61,16 +62,11 @@ async function runPlan(graph: Graph, settings: RunSettings): Promise<void> {
   let database: StateDatabase | undefined
   try {
     const plan = await planIn(cluster, graph)
-    const committed = await fetchNotes(cluster, plan.program, requestMs)
-    checkTables(plan, committed)
-    for (const message of stateMessages(plan, lastShapes(committed), clock.now())) say(message)
-    await createInternalTopics(cluster, plan.topics)
-    const isTransactional = await cluster.retry(requestMs, () => hasTransactions(cluster))
-    if (!isTransactional)
-      say('This cluster does not support transactions, so some records may be processed twice after a failure.')
+    const folder = join(stateFolder, plan.program)
+    const { isTransactional } = await prepare(cluster, plan, folder, say)
     await mkdir(stateFolder, { recursive: true })
     await writeFile(join(stateFolder, '.gitignore'), '*\n')
-    database = await StateDatabase.openFree(join(stateFolder, plan.program), clock, random)
+    database = await StateDatabase.openFree(folder, clock, random)
     const changelogs = new ChangelogReader(
       changelogCluster,
       database,
@@ -86,10 +82,12 @@ async function runPlan(graph: Graph, settings: RunSettings): Promise<void> {
     void cluster.delay(longestWaitMs).then(() => {
       if (isWaiting) changelogs.stop()
     })
+    let noted: Promise<void> | undefined
     const worker = new Worker({
       ...deps,
       isTransactional,
       onRetry,
+      onCommit: () => (noted ??= noteFirstCommit({ plan, cluster, folder })),
       onEnd: () => {
         if (!isWaiting) [beganAt, restored] = [clock.monotonic(), changelogs.restored]
         isWaiting = false
@@ -118,6 +116,24 @@ async function runPlan(graph: Graph, settings: RunSettings): Promise<void> {
     cluster.close()
     changelogCluster.close()
   }
+}
+
+/** Checks that the program can continue from its earlier runs, and creates its internal topics. */
+async function prepare(
+  cluster: Cluster,
+  plan: Plan,
+  folder: string,
+  say: RunSettings['say'],
+): Promise<{ readonly isTransactional: boolean }> {
+  const committed = await fetchNotes(cluster, plan.program, requestMs)
+  checkTables(plan, committed)
+  if (committed.length === 0) await requireFirstRun({ plan, cluster, folder })
+  for (const message of stateMessages(plan, lastShapes(committed), cluster.deps.clock.now())) say(message)
+  await createInternalTopics(cluster, plan.topics)
+  const isTransactional = await cluster.retry(requestMs, () => hasTransactions(cluster))
+  if (!isTransactional)
+    say('This cluster does not support transactions, so some records may be processed twice after a failure.')
+  return { isTransactional }
 }
 
 /** Yields the startup messages about the program's state. Throws ProgramError if the state is incompatible. */

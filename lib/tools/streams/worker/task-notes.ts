@@ -4,6 +4,7 @@ import type { Cluster } from '../../../client/cluster.ts'
 import { GroupCoordinator } from '../../../client/group-coordinator.ts'
 import type { Millis, Offset } from '../../../common/ids.ts'
 import type { StartedWith } from './state-shapes.ts'
+import { retainMarker } from '../../../common/retained-offsets.ts'
 
 /** Record counts since the program first ran. */
 export interface TaskCounts {
@@ -46,8 +47,8 @@ export function hasRoomFor(state: StartedWith, times: number): boolean {
 /** Serializes the metadata of an offset. `state` is a `StartedWith` as JSON. */
 export function formatNotes(notes: Omit<TaskNotes, 'state'>, state: string | undefined): string {
   const { late, unmatched, failed, partitions, metadata } = notes
-  const text = `${late} ${failed} ${partitions} ${metadata}${unmatched === 0 ? '' : ` unmatched=${unmatched}`}`
-  // Earlier versions parse `unmatched=` and `operators=` as times in the far future, and ignore them.
+  const text = `${late} ${failed} ${partitions} ${metadata} ${retainMarker}${unmatched === 0 ? '' : ` unmatched=${unmatched}`}`
+  // Earlier versions parse the marker, `unmatched=` and `operators=` as times in the far future, and ignore them.
   const all = state === undefined ? text : `${text} operators=${state}`
   return Buffer.byteLength(all) > maxLength ? text : all
 }
@@ -61,7 +62,7 @@ export function parseNotes(text: string): TaskNotes {
     unmatched: Number(unmatched),
     failed: Number(failed),
     partitions: Number(partitions),
-    metadata,
+    metadata: metadata.replace(` ${retainMarker}`, ''),
     state: state === undefined ? undefined : (JSON.parse(state) as StartedWith),
   }
 }

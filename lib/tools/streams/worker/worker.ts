@@ -29,6 +29,8 @@ export interface WorkerDeps extends TaskDeps {
   readonly onRetry: (error: Error) => void
   /** Called when the assigned tasks have started. */
   readonly onStart: (tasks: readonly RunningTask[]) => void
+  /** Awaited after each commit. */
+  readonly onCommit: () => Promise<void>
   /** Called when the tasks have been closed. */
   readonly onEnd: () => void
 }
@@ -264,6 +266,7 @@ export class Worker {
       const taken = this.#tasks.flatMap((task) => task.take() ?? [])
       if (taken.length === 0) return
       await this.#committer.commit(taken, member)
+      await this.#deps.onCommit()
       this.#failures = 0
     } catch (error) {
       if (round === this.#round) this.#restart(error)

@@ -18,9 +18,11 @@ const expected = {
     group reset, log dump, log verify, quorum describe, quota list, reassign plan, reassign status, schema list,
     schema show, schema check, storage dump, storage verify, storage quarantine list,
     storage quarantine remove, stream status, stream state, stream reset, topic list, topic describe, topic export,
-    transaction list, transaction describe, user list, topic delete --dry-run, mirror --to=127.0.0.1:1`),
+    transaction list, transaction describe, user list, topic delete --dry-run, mirror run --to=127.0.0.1:1,
+    mirror status`),
   changes: list(`
-    produce, http, mirror, consume --group=g, consume --share-group=g, redrive --execute, acl allow, acl deny,
+    produce, http, mirror run, mirror cutover,
+    consume --group=g, consume --share-group=g, redrive --execute, acl allow, acl deny,
     cluster maintenance enable, cluster maintenance disable, cluster rebalance, cluster enable-share-groups, config set,
     config unset, connect run, leader elect, quorum add-voter, quorum transfer, quota set, reassign execute,
     reassign cancel, reassign status --throttle=1M, schema register, schema set, schema takeover, stream run,

@@ -60,7 +60,6 @@ const beforeAnyEpoch: CurrentAssignment = {
 export class ConsumerGroup implements GroupKind {
   readonly kind = 'consumer'
   readonly protocolTypeName = 'consumer'
-  readonly expiryBase: ExpiryBase = { kind: 'commit' }
   readonly groupId: string
   /** The group epoch, which is 0 before the first record. */
   epoch = 0
@@ -227,6 +226,11 @@ export class ConsumerGroup implements GroupKind {
 
   get isEmpty(): boolean {
     return this.#members.size === 0
+  }
+
+  /** `removeMembers` updates the timestamp of the target assignment when the last member leaves. */
+  get expiryBase(): ExpiryBase {
+    return this.isEmpty ? { kind: 'emptySince', timestamp: this.targetTimestamp } : { kind: 'commit' }
   }
 
   get stateName(): 'Empty' | 'Assigning' | 'Reconciling' | 'Stable' {

@@ -19,6 +19,17 @@ export function removeMembers(op: Operation, group: ConsumerGroup, memberIds: re
   refreshRegexes(op, group)
   maybeBumpEpoch(op, group, true)
   reportFinishedRebalance(op, group)
+  if (group.isEmpty) startOffsetRetention(op, group)
+}
+
+/**
+ * Stores when the group became empty, so that a short stop does not expire the old commits of quiet partitions. The
+ * target assignment is the only record with a time. That time is backdated, so that it delays no new member.
+ */
+function startOffsetRetention(op: Operation, { groupId, targetEpoch, targetTimestamp }: ConsumerGroup): void {
+  const assignmentTimestamp = op.now.wallMs - op.settingsOf(groupId).consumerAssignmentIntervalMs
+  if (assignmentTimestamp <= targetTimestamp || op.offsets.isEmpty(groupId)) return
+  op.apply({ kind: 'targetAssignment', groupId, value: { assignmentEpoch: targetEpoch, assignmentTimestamp } })
 }
 
 /** Starts a member's session, or extends it after a heartbeat. */

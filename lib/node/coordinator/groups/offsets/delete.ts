@@ -14,6 +14,7 @@ import type { Operation } from '../operation.ts'
 import { isOfTopic } from './fetch.ts'
 import type { OfGroup } from './partition-map.ts'
 import type { PendingByProducer } from './pending.ts'
+import { retainMarker } from '../../../../common/retained-offsets.ts'
 
 /** The number of groups that one operation checks after topics are deleted. */
 const maxGroupsPerStep = 2000
@@ -48,10 +49,17 @@ export function expireOffsets(op: Operation, group: Group, limit: number): numbe
   const retentionMs = op.settingsOf(groupId).offsetsRetentionMs
   const { wallMs } = op.now
   const offsets = op.offsets.of(groupId)
+  if (group.isEmpty && isRetained(offsets)) return 0
   const topics = Array.from(offsets.keys()).filter((topic) => !group.isSubscribedTo(topic))
   const isExpired = (offset: CommittedOffset, topic: string, partition: number): boolean =>
     hasExpired(offset, expiryBase, retentionMs, wallMs) && !op.offsets.pending.has(groupId, topic, partition)
   return deleteWhere(op, groupId, offsets, topics, limit, isExpired)
+}
+
+function isRetained(offsets: OfGroup<CommittedOffset>): boolean {
+  for (const ofTopic of offsets.values())
+    for (const { metadata } of ofTopic.values()) if (metadata.includes(retainMarker)) return true
+  return false
 }
 
 /**

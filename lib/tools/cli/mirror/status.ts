@@ -1,0 +1,148 @@
+/** `samsa mirror status`: compares both clusters, whether or not a mirror is running. */
+import { sizesOnBrokers } from '../../../client/admin/log-dirs.ts'
+import type { Cluster } from '../../../client/cluster.ts'
+import { groupByTopic, partitionKey } from '../../../client/topic-partition.ts'
+import { bytes, count } from '../../../common/quantities.ts'
+import { exit, Failure, failureOf } from '../../common/failure.ts'
+import { type GroupState, groupStateTexts, readGroupStates } from '../../mirror/group-states.ts'
+import { hasOpenTransaction, lagOf, type PartitionProgress, readProgress } from '../../mirror/progress.ts'
+import { partitionName, type Route } from '../../mirror/route.ts'
+import { print, printJson, sayFailure, table } from '../shared/output.ts'
+import { withRoute } from './clusters.ts'
+import type { RouteFlags } from './flags.ts'
+import { requireGroups, type SelectedTopic, selectTopics } from './selection.ts'
+
+/** The state of a topic. A null value is unknown. */
+interface TopicStatus {
+  readonly topic: string
+  readonly state: SelectedTopic['state']
+  readonly lag: number | null
+  readonly sourceBytes: number | null
+  readonly targetBytes: number | null
+  readonly partitions: readonly { readonly partition: number; readonly lag: number | null }[]
+}
+
+/** Prints the status. It fails if anything is unknown, or if the source has grown after a cutover. */
+export function mirrorStatus(flags: RouteFlags): Promise<number> {
+  return withRoute(flags, 'reads', async (route, timeoutMs) => {
+    await requireGroups(route, flags, timeoutMs)
+    const selected = await selectTopics(route, flags, timeoutMs)
+    const partitions = await readPartitions(route, selected, timeoutMs)
+    const topics = await topicStatuses(route, selected, partitions, timeoutMs)
+    const failures = topics.flatMap((topic) => topicFailure(topic) ?? []).sort((a, b) => b.exitCode - a.exitCode)
+    const groups = await readGroupStates(route, partitions, timeoutMs).catch((error: unknown) => {
+      const failure = failureOf(error)
+      failures.push(failure.with({ message: `the groups are unknown: ${failure.message}` }))
+      return null
+    })
+    for (const { group, state } of groups ?? [])
+      if (state === 'unknown') failures.push(new Failure(exit.unreachable, `the state of group "${group}" is unknown.`))
+    const openTransactions = partitions
+      .filter(hasOpenTransaction)
+      .map(({ topic, partition, source }) => ({ topic, partition, offset: source?.stable }))
+    const problems = failures.map(({ message }) => message)
+    if (flags.json === true) printJson({ lag: lagOf(partitions), topics, groups, openTransactions, problems })
+    else {
+      printTables(topics, groups ?? [])
+      for (const open of openTransactions)
+        print(`A transaction is open in ${partitionName(open)}, from offset ${open.offset} on.`)
+    }
+    for (const failure of failures) sayFailure(failure, flags)
+    return failures[0]?.exitCode ?? exit.ok
+  })
+}
+
+/** Measures topics in any state. The position of a topic that was cut over is its end at that time. */
+export async function readPartitions(
+  route: Route,
+  selected: readonly SelectedTopic[],
+  timeoutMs: number,
+): Promise<readonly PartitionProgress[]> {
+  const byName = new Map(selected.map((topic) => [topic.name, topic]))
+  const measured = await readProgress(
+    route,
+    [...byName.keys()],
+    (name) => byName.get(name)?.state !== 'open',
+    timeoutMs,
+  )
+  return measured.map((progress) => {
+    const { state, marks } = byName.get(progress.topic) as SelectedTopic
+    if (state === 'reserved' || state === 'open') return progress
+    const mark = marks.find(({ partition }) => partition === progress.partition)
+    return { ...progress, position: state === 'foreign' ? undefined : (mark?.offset ?? 0) }
+  })
+}
+
+async function topicStatuses(
+  { source, target, rename }: Route,
+  selected: readonly SelectedTopic[],
+  partitions: readonly PartitionProgress[],
+  timeoutMs: number,
+): Promise<readonly TopicStatus[]> {
+  const names = selected.map(({ name }) => name)
+  const [sourceSizes, targetSizes] = await Promise.all([
+    topicSizes(source, names, timeoutMs),
+    topicSizes(target, names.map(rename), timeoutMs),
+  ])
+  const byTopic = groupByTopic(partitions)
+  return selected.map(({ name: topic, state }) => {
+    const own = byTopic.get(topic) ?? []
+    return {
+      topic,
+      state,
+      lag: lagOf(own),
+      sourceBytes: sourceSizes.get(topic) ?? null,
+      targetBytes: state === 'missing' ? 0 : (targetSizes.get(rename(topic)) ?? null),
+      partitions: own.map((progress) => ({ partition: progress.partition, lag: lagOf([progress]) })),
+    }
+  })
+}
+
+/** Returns the size of one copy of each topic for which all partitions are known. */
+async function topicSizes(
+  cluster: Cluster,
+  names: readonly string[],
+  timeoutMs: number,
+): Promise<ReadonlyMap<string, number>> {
+  const partitions = names.flatMap(
+    (topic) => cluster.knownTopic(topic)?.partitions.map((info) => ({ topic, ...info })) ?? [],
+  )
+  const largest = new Map<string, number>()
+  for (const size of await sizesOnBrokers(cluster, partitions, timeoutMs))
+    largest.set(partitionKey(size), Math.max(size.sizeBytes, largest.get(partitionKey(size)) ?? 0))
+  const sums = Array.from(
+    groupByTopic(partitions),
+    ([topic, own]) => [topic, own.reduce((sum, one) => sum + (largest.get(partitionKey(one)) ?? NaN), 0)] as const,
+  )
+  return new Map(sums.filter(([, sum]) => !Number.isNaN(sum)))
+}
+
+/** Returns the reason why a topic needs attention, if there is one. */
+export function topicFailure({ topic, state, lag }: Pick<TopicStatus, 'topic' | 'state' | 'lag'>): Failure | undefined {
+  if (state === 'foreign')
+    return new Failure(exit.conflict, `the target has reserved topic "${topic}" for a restore or another source.`)
+  if (lag === null)
+    return new Failure(exit.unreachable, `the lag of topic "${topic}" is unknown.`, {
+      advice: 'A leader does not respond, or the target has no position that fits the source.',
+    })
+  if (state !== 'cut-over' || lag === 0) return undefined
+  return new Failure(exit.conflict, `topic "${topic}" has grown in the source after its cutover.`, {
+    advice:
+      'A producer still uses the source, and its records are not in the target. Move that producer, and send the records again.',
+  })
+}
+
+function printTables(topics: readonly TopicStatus[], groups: readonly GroupState[]): void {
+  const shown = (value: number | null, format: (value: number) => string) =>
+    value === null ? 'unknown' : format(value)
+  const rows = topics.map(({ topic, state, lag, sourceBytes, targetBytes }) => [
+    topic,
+    state,
+    shown(lag, count),
+    shown(sourceBytes, bytes),
+    shown(targetBytes, bytes),
+  ])
+  print(table(['TOPIC', 'STATE', 'LAG', 'SOURCE', 'TARGET'], rows))
+  const groupRows = groups.map(({ group, state }) => [group, state, groupStateTexts[state]])
+  if (groups.length > 0) print(`\n${table(['GROUP', 'STATE', 'MEANING'], groupRows)}`)
+}

@@ -1,0 +1,27 @@
+/** Shows and applies the plan for the topics that a mirror or the restore of a dump writes to. */
+import type { Cluster } from '../../../client/cluster.ts'
+import { restoringConfig } from '../../../common/backup.ts'
+import type { Failure } from '../../common/failure.ts'
+import type { CopyPlan } from '../../topics-file/copy-plan.ts'
+import type { Step } from '../../topics-file/plan.ts'
+import { say } from '../shared/output.ts'
+import { applyTopics } from './apply.ts'
+import { planTable } from './plan-text.ts'
+
+/** Prints a plan on stderr, and applies or validates it. Returns the failures. */
+export async function applyCopyPlan(
+  cluster: Cluster,
+  { declared, steps, notes, brokers }: CopyPlan,
+  timeoutMs: number,
+  { dryRun }: { readonly dryRun?: true },
+): Promise<readonly Failure[]> {
+  if (steps.length > 0) say(planTable(steps.map(withoutReservation)))
+  for (const note of notes) say(note)
+  return declared.length === 0 ? [] : applyTopics(cluster, declared, brokers, timeoutMs, { dryRun })
+}
+
+function withoutReservation(step: Step): Step {
+  if (step.kind !== 'create') return step
+  const { [restoringConfig]: _, ...configs } = step.configs
+  return { ...step, configs }
+}

@@ -1,0 +1,47 @@
+/** Reads a range of one partition without long polls, so that many readers can share a connection. */
+import type { Cluster } from '../../client/cluster.ts'
+import { batchesOf, fetchOnce } from '../../client/consumer/fetch-once.ts'
+import type { FetchedBatch } from '../../client/consumer/fetched-batches.ts'
+import type { Range } from '../../client/consumer/ranges.ts'
+import { checkCode, ClientError, isTransient } from '../../client/errors.ts'
+import type { Millis } from '../../common/ids.ts'
+import { baseOffset, nextOffset } from '../../common/record-batch.ts'
+import { partitionName } from './route.ts'
+
+const maxBytes = 1 << 20
+
+/** Yields the committed batches of each response. The range must end at a stable offset. Throws KafkaError. */
+export async function* readLog(
+  cluster: Cluster,
+  range: Range,
+  timeoutMs: Millis,
+): AsyncGenerator<readonly FetchedBatch[], void> {
+  const { to } = range
+  for (let { from } = range; from < to;) {
+    const rest = { ...range, from }
+    const batches = await cluster.retry(timeoutMs, () => fetchFrom(cluster, rest), isTransient)
+    from = nextOffset((batches.at(-1) as FetchedBatch).bytes)
+    yield batches.flatMap((batch) => (batch.skipped || baseOffset(batch.bytes) >= to ? [] : { ...batch, to }))
+  }
+}
+
+async function fetchFrom(cluster: Cluster, range: Range): Promise<readonly FetchedBatch[]> {
+  const { topic, partition, from } = range
+  try {
+    const connection = await cluster.broker(await cluster.leaderOf(topic, partition), 'spare')
+    const fetches = [{ topic, partition, fetchOffset: from, partitionMaxBytes: maxBytes }]
+    const sent = fetchOnce(connection, fetches, { maxBytes, isolation: 'readCommitted' })
+    const [response] = (await cluster.awaitWhileListed(connection, sent)).partitions
+    checkCode(response?.errorCode ?? 0, connection.address, null, { topic, partition, operation: 'read' })
+    const batches = response === undefined ? [] : batchesOf(response, from)
+    if (batches.length > 0) return batches
+    // The broker is throttling this client, or is a new leader whose high watermark is still behind.
+    throw new ClientError(
+      'timeout',
+      `${connection.address} returns no records of ${partitionName(range)} at offset ${from}.`,
+    )
+  } catch (error) {
+    cluster.markStale(topic)
+    throw error
+  }
+}
