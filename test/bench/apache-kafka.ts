@@ -26,11 +26,14 @@ const brokerOptions = [
   '-XX:MaxInlineLevel=15',
 ]
 
-const pom = `<project>
+const dependency = (artifact: string, version: string): string =>
+  `<dependency><groupId>org.apache.kafka</groupId><artifactId>${artifact}</artifactId><version>${version}</version></dependency>`
+
+const pom = (artifacts: readonly string[], version: string): string => `<project>
   <modelVersion>4.0.0</modelVersion>
   <groupId>samsa</groupId><artifactId>benchmark</artifactId><version>1</version><packaging>pom</packaging>
   <dependencies>
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafkaVersion}</version></dependency>
+    ${artifacts.map((artifact) => dependency(artifact, version)).join('')}
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId><version>2.25.3</version></dependency>
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j-impl</artifactId><version>2.25.3</version></dependency>
   </dependencies>
@@ -44,16 +47,16 @@ const isInstalled = (program: string): Promise<boolean> =>
   )
 
 /** Returns the folder of Kafka's jars, which are downloaded once. Returns undefined if Java or Maven is missing. */
-export async function installKafka(): Promise<string | undefined> {
-  const folder = resolve('node_modules/.cache', `kafka-${kafkaVersion}`)
+export async function installKafka(artifacts?: readonly string[], version = kafkaVersion): Promise<string | undefined> {
+  const folder = resolve('node_modules/.cache', ['kafka', version, ...(artifacts ?? [])].join('-'))
   const libs = join(folder, 'libs')
   const marker = join(folder, 'complete')
   if (!(await isInstalled('java'))) return undefined
   if (existsSync(marker)) return libs
   if (!(await isInstalled('mvn'))) return undefined
-  console.error(`Downloading Apache Kafka ${kafkaVersion} with Maven into ${libs}.`)
+  console.error(`Downloading Apache Kafka ${version} with Maven into ${libs}.`)
   await mkdir(folder, { recursive: true })
-  await writeFile(join(folder, 'pom.xml'), pom)
+  await writeFile(join(folder, 'pom.xml'), pom(artifacts ?? ['kafka_2.13'], version))
   const args = ['--quiet', '--batch-mode', 'dependency:copy-dependencies', `-DoutputDirectory=${libs}`]
   const { code, stdout, stderr } = await runChild('mvn', args, { cwd: folder })
   if (code !== 0) throw new Error(`Maven could not download Kafka:\n${stdout}${stderr}`)

@@ -127,7 +127,7 @@ function defaultsFor(name: string, { cluster, timeoutMs }: CopyTarget): Promise<
     const [result] = (await connection.request(createTopicsApi, { topics, timeoutMs, validateOnly: true })).topics
     // A temporary error must not hide the defaults, because the topic could then get weaker settings.
     const error = result?.errorCode
-      ? responseError(result.errorCode, connection.address, result.errorMessage)
+      ? responseError(result.errorCode, connection.address, result.errorMessage, { topic: name })
       : undefined
     if (isTransient(error)) throw error as ResponseError
     return { replicas: Math.max(1, result?.replicationFactor ?? 1), values: valuesOf(result?.configs ?? []) }

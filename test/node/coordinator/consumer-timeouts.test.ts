@@ -69,3 +69,16 @@ t.test('the rebalance timeout expires despite heartbeats, and is still enforced 
   }
   t.end()
 })
+
+t.test('offset retention starts when the last member leaves, also for a new coordinator', async (t) => {
+  const c = new Coordinator({ a: 1 }, { offsetsRetentionMs: 10_000, offsetsRetentionCheckIntervalMs: 1000 })
+  const hasOffset = () => c.log.findLast(({ kind }) => kind === 'offsetCommit').value !== null
+  c.commit('x', c.join('x', ['a']).memberEpoch)
+  c.pass(20_000)
+  c.beat('x', -1)
+  c.reload(true)
+  c.pass(8000)
+  t.equal(hasOffset(), true)
+  c.pass(3000)
+  t.equal(hasOffset(), false)
+})

@@ -33,24 +33,26 @@ t.test('the examples in docs/moving.md print the documented output', async (t) =
   await admin.close()
 
   await writeFile(join(folder, 'samsa'), `#!/bin/sh\nexec "${process.execPath}" "${program}" "$@"\n`, { mode: 0o755 })
-  const env = { ...process.env, PATH: `${folder}:${process.env['PATH'] ?? ''}`, SAMSA_BOOTSTRAP: local.bootstrap }
+  const env = { ...process.env, PATH: `${folder}:${process.env['PATH'] ?? ''}`, SAMSA_BOOTSTRAP: local.bootstrap, XDG_CONFIG_HOME: folder }
   const page = await readFile('docs/moving.md', 'utf8')
   const steps = promptedSteps(page)
-  t.equal(steps.length, 6, 'all examples are found')
+  t.equal(steps.length, 12, 'all examples are found')
   for (const { command, expected, file } of steps) {
     if (file !== undefined) {
       await writeFile(join(folder, file), expected)
       continue
     }
-    const script = `(${command.replaceAll('kafka:9092', kafka.bootstrap)}) 2>&1`
-    const { stdout } = await runChild('/bin/sh', ['-c', script], { cwd: folder, env })
-    t.equal(plain(stdout.replace(local.bootstrap, 'localhost:9092')), plain(expected), command)
+    const script = `(${command.replaceAll('kafka:9092', kafka.bootstrap).replace('samsa:9092', local.bootstrap)}) 2>&1`
+    const { code, stdout } = await runChild('/bin/sh', ['-c', script], { cwd: folder, env, input: 'yes\n' })
+    t.equal(code, 0, command)
+    // The page leaves out the output of commands that only prepare a step.
+    if (expected !== '') t.equal(plain(stdout.replace(local.bootstrap, 'localhost:9092')), plain(expected), command)
   }
   const there = new Admin({ bootstrapServers: local.bootstrap })
   const offsets = (await there.listGroupOffsets('billing')).map(({ topic, nextOffset }) => [topic, nextOffset])
   t.strictSame(
     Object.fromEntries(offsets),
-    { orders: 40, 'last-orders': 0, 'live-orders': 40 },
+    { orders: 40, 'last-orders': 0, 'test-orders': 40 },
     'group offsets are translated',
   )
   await there.close()

@@ -25,3 +25,24 @@ void t.test('offset translation never skips records, even with thousands of offs
   t.equal(OffsetMap.parse('unrelated metadata'), undefined)
   t.end()
 })
+
+t.test('a lagging group repeats only a small part of its lag', async (t) => {
+  let map = OffsetMap.from(0, 0)
+  for (let step = 0; step < 6000; step++) map = map.with([{ source: step * 10, target: step * 11, length: 10 }])
+  for (const lagSteps of [1000, 3000, 5500]) {
+    const step = 6000 - lagSteps
+    t.ok(step - map.translate(step * 10) / 11 < lagSteps / 20, `at a lag of ${lagSteps} steps`)
+  }
+})
+
+t.test('a truncation of the source keeps the translation of earlier offsets', async (t) => {
+  const map = OffsetMap.from(0, 0).with([
+    { source: 0, target: 0, length: 10 },
+    { source: 10, target: 11, length: 5 },
+    { source: 8, target: 17, length: 5 },
+  ])
+  t.strictSame(
+    [3, 8, 12].map((offset) => map.translate(offset)),
+    [3, 17, 21],
+  )
+})

@@ -1,5 +1,5 @@
 /** `samsa mirror status`: compares both clusters, whether or not a mirror is running. */
-import { sizesOnBrokers } from '../../../client/admin/log-dirs.ts'
+import { sizesOnBrokers } from '../../../client/reassign/assignments.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { groupByTopic, partitionKey } from '../../../client/topic-partition.ts'
 import { bytes, count } from '../../../common/quantities.ts'
