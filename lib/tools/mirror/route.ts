@@ -34,6 +34,11 @@ export function isOwnGroup(route: Route, groupId: string): boolean {
   return groupId === route.groupId || groupId === cutoverGroup(route.groupId)
 }
 
+/** Whether an offset is the position or cutover mark of any mirror. It describes another log, and is never copied. */
+export function isMirrorOffset({ metadata }: CommittedOffset): boolean {
+  return metadata.endsWith(`@${retainMarker}`) || metadata.startsWith(`${retainMarker} mirror:`)
+}
+
 /** Returns the selected groups of the source that have offsets in these topics, or cannot be read. */
 export async function sourceGroups(
   route: Route,
@@ -42,7 +47,7 @@ export async function sourceGroups(
 ): Promise<readonly GroupOffsets[]> {
   const isSelected = (groupId: string): boolean => !isOwnGroup(route, groupId) && route.translates(groupId)
   const groups = await offsetsByGroup(route.source, new Set(topics), timeoutMs, isSelected)
-  return groups.filter(({ offsets, error }) => offsets.length > 0 || error !== undefined)
+  return groups.filter(({ offsets, error }) => !offsets.every(isMirrorOffset) || error !== undefined)
 }
 
 /** Returns the value of `samsa.restoring` that reserves a topic for the copy of this source topic. */

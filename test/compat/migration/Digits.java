@@ -21,6 +21,9 @@ public class Digits {
         .peek((key, count) -> System.out.println("{\"name\":\"counted\",\"timestamp\":" + System.currentTimeMillis() + "}"))
         .to("counts");
     try (var streams = new KafkaStreams(builder.build(), config)) {
+      streams.setStateListener((state, before) -> {
+        if (state == KafkaStreams.State.ERROR) System.exit(1);
+      });
       streams.start();
       System.in.readAllBytes();
     }

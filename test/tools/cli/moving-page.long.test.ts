@@ -33,7 +33,12 @@ t.test('the examples in docs/moving.md print the documented output', async (t) =
   await admin.close()
 
   await writeFile(join(folder, 'samsa'), `#!/bin/sh\nexec "${process.execPath}" "${program}" "$@"\n`, { mode: 0o755 })
-  const env = { ...process.env, PATH: `${folder}:${process.env['PATH'] ?? ''}`, SAMSA_BOOTSTRAP: local.bootstrap, XDG_CONFIG_HOME: folder }
+  const env = {
+    ...process.env,
+    PATH: `${folder}:${process.env['PATH'] ?? ''}`,
+    SAMSA_BOOTSTRAP: local.bootstrap,
+    XDG_CONFIG_HOME: folder,
+  }
   const page = await readFile('docs/moving.md', 'utf8')
   const steps = promptedSteps(page)
   t.equal(steps.length, 12, 'all examples are found')

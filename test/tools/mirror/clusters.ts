@@ -44,7 +44,11 @@ export async function openTransaction(cluster: Cluster, topic: string, value: st
 export async function startSide(t: Test, options: ClusterOptions = {}) {
   const server = await createCluster(options)
   const address = { bootstrapServers: server.bootstrap }
-  const [client, admin, producer] = [openCluster(address), new Admin(address), new Producer(address)]
+  const [client, admin, producer] = [
+    openCluster(address),
+    new Admin(address),
+    new Producer({ ...address, allowAutoTopicCreation: true }),
+  ]
   t.teardown(async () => {
     client.close()
     await Promise.all([admin.close(), producer.close()])

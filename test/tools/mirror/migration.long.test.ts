@@ -185,7 +185,7 @@ t.test('names a group that cannot be copied, and copies the others', async (t) =
     [{ topic: 'exact', partition: 0, offset: 4 }],
     60_000,
   )
-  assertMatch(t, await mirror('grouped'), failure(5, 'the offsets of group "clashing" were not copied'))
+  assertMatch(t, await mirror('grouped'), failure(1, 'the offsets of group "clashing" were not copied'))
   t.strictSame(await target.offsets('fine'), [1])
   assertMatch(t, await mirror('grouped', '--groups fina'), failure(5, 'Did you mean "fine"?'))
 })

@@ -20,6 +20,7 @@ import { loadRecordMap } from '../shared/record-map.ts'
 import { fetchOffsets } from '../../../client/admin/group-offsets.ts'
 import { GroupCoordinator } from '../../../client/group-coordinator.ts'
 import { inheritedBy } from '../../topics-file/copy-rules.ts'
+import { isMirrorOffset } from '../../mirror/route.ts'
 
 /** The range to dump from each partition. */
 interface Span {
@@ -100,7 +101,7 @@ async function groupsOf(
 ): Promise<DumpHeader['groups']> {
   const groups = new Map<string, readonly DumpedOffset[]>()
   for (const { groupId, isShare, offsets, error } of await offsetsByGroup(cluster, topics, timeoutMs)) {
-    if (offsets.length === 0 && error === undefined) continue
+    if (offsets.every(isMirrorOffset) && error === undefined) continue
     if (isShare) {
       say(`samsa: warning: a dump does not include share group "${groupId}".`)
       continue

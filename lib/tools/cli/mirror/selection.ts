@@ -10,6 +10,7 @@ import type { TopicState } from '../../topics-file/plan.ts'
 import { readTopicStates } from '../../topics-file/topic-states.ts'
 import { joinedTopics, requireRenamed } from '../shared/renames.ts'
 import type { RouteFlags } from './flags.ts'
+import { describeTopicsConfigs } from '../../../client/admin/configs.ts'
 
 /** A topic of the source. */
 export interface SelectedTopic {
@@ -49,6 +50,11 @@ export async function selectTopics(
   if (joined !== undefined)
     throw usageFailure(`${joined[1].join(' and ')} would both become ${joined[0]}.`, 'Give each topic a distinct name.')
   const copies = await readTopicStates(target, names.map(rename), timeoutMs)
+  // This config is hidden unless a request names it.
+  const reservations = await describeTopicsConfigs(target, [...copies.keys()], [restoringConfig], timeoutMs)
+  const unknown = [...copies.keys()].find((name) => !reservations.has(name))
+  if (unknown !== undefined)
+    throw new Failure(exit.unreachable, `the target does not report the configs of topic "${unknown}".`)
   // Marks are written before a topic is released, so they are read after its configs.
   const marksIn = async (cluster: Cluster) =>
     groupByTopic(copies.size === 0 ? [] : await readCutoverMarks(cluster, groupId, timeoutMs))
@@ -59,17 +65,15 @@ export async function selectTopics(
     const marks = forward.get(rename(name))?.filter((mark) => mark.reservation === reservation) ?? []
     const returnMarks = backward.get(name)?.filter((mark) => mark.reservation === origin) ?? []
     const topic = { name, source: states.get(name) as TopicState, target: copies.get(rename(name)), reservation, marks }
-    return { ...topic, returnMarks, state: stateOf(topic) }
+    return { ...topic, returnMarks, state: stateOf(topic, reservations.get(rename(name))?.[0]?.value ?? '') }
   })
 }
 
-function stateOf({
-  target,
-  reservation,
-  marks,
-}: Pick<SelectedTopic, 'target' | 'reservation' | 'marks'>): SelectedTopic['state'] {
+function stateOf(
+  { target, reservation, marks }: Pick<SelectedTopic, 'target' | 'reservation' | 'marks'>,
+  actual: string,
+): SelectedTopic['state'] {
   if (target === undefined) return 'missing'
-  const actual = configOf(target, restoringConfig)
   if (actual !== '') return actual === reservation ? 'reserved' : 'foreign'
   return marks.length > 0 ? 'cut-over' : 'open'
 }

@@ -75,8 +75,9 @@ const explanations: Partial<Record<ErrorName, Explanation>> = {
   },
   OFFSET_OUT_OF_RANGE: {
     exitCode: exit.failed,
-    message: (group) => `group "${group}" has committed an offset outside the log.`,
-    advice: () => 'Correct it with "samsa group reset".',
+    message: (group) =>
+      `group "${group}" has no valid offset: it has expired, was never committed, or is outside the log.`,
+    advice: () => 'Set it with "samsa group reset".',
   },
 }
 

@@ -7,6 +7,8 @@ import type { Step } from '../../topics-file/plan.ts'
 import { say } from '../shared/output.ts'
 import { applyTopics } from './apply.ts'
 import { planTable } from './plan-text.ts'
+import { ResponseError } from '../../../client/errors.ts'
+import { executeSteps } from '../../topics-file/execution.ts'
 
 /** Prints a plan on stderr, and applies or validates it. Returns the failures. */
 export async function applyCopyPlan(
@@ -17,7 +19,14 @@ export async function applyCopyPlan(
 ): Promise<readonly Failure[]> {
   if (steps.length > 0) say(planTable(steps.map(withoutReservation)))
   for (const note of notes) say(note)
-  return declared.length === 0 ? [] : applyTopics(cluster, declared, brokers, timeoutMs, { dryRun })
+  // A topic is reserved only by its creation. If another process was faster, the topic must stay as it is.
+  const reserving = steps.filter((step) => step.kind === 'create' && restoringConfig in step.configs)
+  const failures = (await executeSteps(cluster, reserving, timeoutMs, dryRun === true))
+    .filter(({ failure: { cause } }) => !(cause instanceof ResponseError && cause.error === 'TOPIC_ALREADY_EXISTS'))
+    .map(({ topic, failure }) => failure.with({ message: `cannot prepare topic "${topic}": ${failure.message}` }))
+  const others = declared.filter(({ configs }) => !(restoringConfig in configs))
+  if (others.length > 0) failures.push(...(await applyTopics(cluster, others, brokers, timeoutMs, { dryRun })))
+  return failures
 }
 
 function withoutReservation(step: Step): Step {
