@@ -83,6 +83,7 @@ async function migrate() {
   await output(`acl allow billing to read events -b ${from}`)
   await output(`quota set user billing write 1MB -b ${from}`)
   const producers = [await apps.producer(from, 1)]
+  await producers[0].printed('producer_send_success')
   const streams = [await apps.streams(from, 'streams')]
   const readers = await Promise.all(
     protocols.map(async (protocol) => [await apps.consumer(from, protocol, 'earliest')]),
