@@ -8,7 +8,7 @@ import { until, within } from '../../support/waiting.ts'
 export async function prepareApplications(libs: string, folder: string) {
   const compile = ['-proc:none', ...classPath(libs), '-d', folder, 'test/compat/migration/Digits.java']
   stdoutOf('javac', await runChild('javac', compile))
-  const jvm = ['-Xmx256m', '-Dlog4j2.level=WARN', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', join(libs, '*') + delimiter + folder]
+  const jvm = ['-Xmx256m', '-Dlog4j2.level=WARN', '-XX:-BytecodeVerificationRemote', '-XX:+UseSerialGC', '-cp', join(libs, '*') + delimiter + folder]
   const java = async (line: string) => {
     const child = await startChild('java', [...jvm, ...line.split(' ')], { cwd: folder })
     const events = (name: string) =>
@@ -22,7 +22,7 @@ export async function prepareApplications(libs: string, folder: string) {
     }
     return {
       events,
-      printed: (name: string) => until(`${line} prints ${name}`, () => hasPrinted(name)).catch(({ message }) => {
+      printed: (name: string) => until(`${line} prints ${name}`, () => hasPrinted(name), 180_000).catch(({ message }) => {
  throw new Error(`${message}\n${child.stdout().slice(-6000)}${child.stderr()}`) }),
       finished: async () =>
         stdoutOf(line, {

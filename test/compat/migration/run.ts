@@ -21,6 +21,8 @@ if (libs === undefined) {
   console.error('Apache Kafka cannot be started. Install a JDK 17 or newer, and Maven.')
   process.exit(1)
 }
+// The optimizing compilers of six JVMs would take most of the CPU time of this short run.
+process.env['JAVA_TOOL_OPTIONS'] = '-XX:TieredStopAtLevel=1'
 const cwd = await temporaryFolder()
 const [{ kafka, samsa }, apps] = await Promise.all([startClusters(libs, cwd), prepareApplications(libs, cwd)])
 const [from, to] = [kafka, samsa].map(({ addresses }) => addresses.join())
