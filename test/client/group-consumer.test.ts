@@ -321,3 +321,17 @@ function memberOf(world: World, cluster: Cluster, work: () => Promise<void>): Gr
   })().catch(() => undefined)
   return consumer
 }
+
+t.test('an unchanged position is committed again by each run, and within the shortest retention time', async (t) => {
+  const world = new World('consumer', 1)
+  const commits = () => world.groups.commits.filter((commit) => commit === 't/0@1').length
+  world.write(1)
+  const running = world.member({ protocol: 'manual' })
+  await world.until('the position is refreshed', () => commits() === 2, 59)
+  await running.close()
+  const brief = world.member()
+  await world.until('the next run has started', () => brief.assignment.length > 0)
+  await brief.close()
+  t.equal(commits(), 3)
+  world.end()
+})

@@ -68,7 +68,9 @@ export class ExactCopy implements PartitionCopy {
   async maintain({ source, target }: PartitionProgress): Promise<void> {
     if (source === undefined || target === undefined) return
     const startOffset = Math.min(source.start, this.#end)
-    if (startOffset > target.start) await this.#append({ startOffset })
+    // The request also detects a target that has lost records while the source is quiet.
+    if (startOffset > target.start || target.end < this.#end)
+      await this.#append({ startOffset }).catch((error: unknown) => this.#findEnd(error))
   }
 
   translate(offset: Offset): Offset {

@@ -32,7 +32,8 @@ export function lagOf(partitions: readonly PartitionProgress[]): number | null {
   let lag = 0
   for (const { source, position } of partitions) {
     if (source === undefined || position === undefined || position > source.end) return null
-    lag += source.end - Math.max(position, source.start)
+    // Deleted offsets count until a mirror has reported them, unless the copy has not begun.
+    lag += source.end - (position === 0 ? source.start : position)
   }
   return lag
 }

@@ -109,8 +109,9 @@ export class RenumberedCopy implements PartitionCopy {
     await this.#commit(backlog)
   }
 
-  async maintain({ target }: PartitionProgress): Promise<void> {
+  async maintain({ target, position }: PartitionProgress): Promise<void> {
     if (target !== undefined) this.#requireExpected(target.end, this.#expectedEnd)
+    if (position === undefined && target?.end === 0 && (await this.#stored()) === undefined) throw this.#shortened()
     if (this.#now() - this.#committedAt >= refreshMs) await this.#commit(undefined)
   }
 
@@ -124,6 +125,7 @@ export class RenumberedCopy implements PartitionCopy {
       const { next, runs } = await this.#produce(backlog)
       const { records } = this.#written
       const end = records > 0 ? this.#written.end : this.#writtenEnd
+      if (records > 0 && end < this.#expectedEnd + records) throw this.#shortened()
       this.#requireExpected(end, this.#expectedEnd + records)
       const { offset, leaderEpoch, topicId } = next
       const offsets = this.#offsets.with(runs)
@@ -161,6 +163,11 @@ export class RenumberedCopy implements PartitionCopy {
       else if (portion.batches.length === this.#window) this.#window = Math.min(2 * this.#window, maxWindowBatches)
     } while (this.#now() < deadline)
     return { next, runs }
+  }
+
+  /** Returns the error that restarts a partition whose target was truncated or recreated. */
+  #shortened(): Error {
+    return new ClientError('closed', `${partitionName(this.#to)} has become shorter in the target.`)
   }
 
   /** Restarts the partition if the log has unexpected entries. `open` then finds out whether they are records. */

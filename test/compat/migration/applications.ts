@@ -8,7 +8,14 @@ import { until, within } from '../../support/waiting.ts'
 export async function prepareApplications(libs: string, folder: string) {
   const compile = ['-proc:none', ...classPath(libs), '-d', folder, 'test/compat/migration/Digits.java']
   stdoutOf('javac', await runChild('javac', compile))
-  const jvm = ['-Xmx256m', '-Dlog4j2.level=WARN', '-XX:-BytecodeVerificationRemote', '-XX:+UseSerialGC', '-cp', join(libs, '*') + delimiter + folder]
+  const jvm = [
+    '-Xmx256m',
+    '-Dlog4j2.level=WARN',
+    '-XX:-BytecodeVerificationRemote',
+    '-XX:+UseSerialGC',
+    '-cp',
+    join(libs, '*') + delimiter + folder,
+  ]
   const java = async (line: string) => {
     const child = await startChild('java', [...jvm, ...line.split(' ')], { cwd: folder })
     const events = (name: string) =>
@@ -16,14 +23,15 @@ export async function prepareApplications(libs: string, folder: string) {
         .filter((text) => text.includes(`"${name}"`))
         .map((text) => JSON.parse(text))
     const hasPrinted = (name: string): boolean => {
-      if (child.ending() !== undefined)
-        throw new Error(`${line} exited`)
+      if (child.ending() !== undefined) throw new Error(`${line} exited`)
       return events(name).length > 0
     }
     return {
       events,
-      printed: (name: string) => until(`${line} prints ${name}`, () => hasPrinted(name), 180_000).catch(({ message }) => {
- throw new Error(`${message}\n${child.stdout().slice(-6000)}${child.stderr()}`) }),
+      printed: (name: string) =>
+        until(`${line} prints ${name}`, () => hasPrinted(name), 180_000).catch(({ message }) => {
+          throw new Error(`${message}\n${child.stdout().slice(-6000)}${child.stderr()}`)
+        }),
       finished: async () =>
         stdoutOf(line, {
           ...(await within(line, child.ended, 120_000)),

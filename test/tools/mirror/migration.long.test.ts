@@ -162,6 +162,20 @@ t.test('a renumbering mirror stops at a foreign record, and --append continues w
   t.strictSame([await target.values('shared'), await target.offsets('audit')], [['a', 'foreign', 'b'], []])
 })
 
+t.test('a running mirror copies a quiet topic again after it was deleted in the target', async (t) => {
+  const recopy = async (topic: string, flags: string): Promise<void> => {
+    await source.send(topic, 'a')
+    const running = await start(`--topics ${topic} -g ${topic}${flags}`)
+    const isCopied = async () => (await target.values(topic).catch(() => [])).length > 0
+    await until('the topic is copied', isCopied)
+    await target.admin.deleteTopic(topic)
+    await until('the topic is copied again', isCopied)
+    t.strictSame(await target.values(topic), ['a'], topic)
+    running.process.kill('SIGKILL')
+  }
+  await Promise.all([recopy('again', ''), recopy('again-exact', ' --keep-offsets')])
+})
+
 t.test('continues from the positions of earlier versions', async (t) => {
   for (const topic of ['without-id', 'with-id']) {
     await Promise.all([source.send(topic, 'a', 'b', 'c'), target.send(topic, 'a', 'b')])
@@ -209,6 +223,23 @@ t.test('the mirror and a dump keep inherited retention, and weaken a target only
     t.equal(await retention(prepared), '5000')
     assertMatch(t, await copy(table), failure(6, 'cleanup.policy=delete in the target, but compact in the source'))
   }
+})
+
+t.test('a dump names an open transaction, and its restore sets no offset behind a foreign record', async (t) => {
+  await source.send('piped', 'a', 'b')
+  await source.commit('pipers', 'piped', 2)
+  const transaction = await openTransaction(source.client, 'piped', 'c')
+  const dump = await samsa(`dump piped -b ${source.bootstrapServers}`)
+  await transaction.abort()
+  assertMatch(t, dump, { code: 0, stderr: containing('a transaction is open in piped/0') })
+  // The map function runs after the restore has read the end of the target.
+  const produce = JSON.stringify([program, 'produce', 'piped', '-b', target.bootstrapServers])
+  await writeFile(join(cwd, 'intrude.cjs'), `module.exports = (record) => {
+    if (record.offset === 0) require('node:child_process').spawnSync(process.execPath, ${produce}, { input: 'foreign' })
+    return record
+  }`)
+  assertMatch(t, await samsa(`restore --map intrude.cjs -b ${target.bootstrapServers}`, dump.stdout), failure(6, 'another producer has written to piped/0'))
+  t.strictSame(await target.offsets('pipers'), [])
 })
 
 t.test('never sends one password to both clusters, and respects a read-only target', async (t) => {

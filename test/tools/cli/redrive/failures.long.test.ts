@@ -53,6 +53,19 @@ t.test('a run that fails between two batches is completed by the next run', asyn
   t.strictSame([await valuesOf('left'), await valuesOf('right')], [['a'], ['b']])
 })
 
+t.test('a run fails once if retention has removed the evidence of an interrupted run', async (t) => {
+  await createTopics('aged', 'aged-errors')
+  await producer.send('aged-errors', letter('aged', 0, 'a'))
+  cluster.fail({ api: 'Produce', topic: 'aged', error: 'UNKNOWN_SERVER_ERROR' })
+  await samsa('redrive', 'aged-errors', '--execute')
+  await producer.send('aged', { value: 'other' })
+  await admin.deleteRecords({ topic: 'aged', partition: 0, nextOffset: 1 })
+  assertMatch(t, await samsa('redrive', 'aged-errors', '--execute'), { code: 6, stderr: /may have sent 1 dead letter/ })
+  t.strictSame(await valuesOf('aged'), [])
+  await redrive('aged-errors')
+  t.strictSame(await valuesOf('aged'), ['a'])
+})
+
 t.test('runs that are killed leave neither gaps nor duplicates', async (t) => {
   await createTopics('many', 'many-errors')
   const values = numbers(12_000)
