@@ -82,7 +82,7 @@ async function fill({ topic, records, perBatch, perRequest, valueBytes }): Promi
   await releaseTopics({ cluster: source.client, timeoutMs, topics: [{ name: topic }] })
 }
 
-/** MirrorMaker gets the batch and fetch sizes of `samsa mirror`, because its defaults are much slower on a long link. */
+/** MirrorMaker gets the batch and fetch sizes of `samsa mirror`, so that both can fill a long link. */
 async function startMirrorMaker(alias: string, topic: string) {
   const internal = [
     'checkpoints.topic',

@@ -62,6 +62,7 @@ function commandFault(words: readonly string[]): string | undefined {
     const next = command.commands.find((each) => each.name() === word)
     if (next !== undefined) command = next
     else if (word.startsWith('-')) {
+      if (command._defaultCommandName) command = command._findCommand(command._defaultCommandName)
       const flag = word.replace(/=.*/, '')
       const own = command.options.flatMap(({ long, short }) => [long, short])
       const known = [...own, '--help', '-h', ...(command === program ? ['--version', '--all'] : [])]

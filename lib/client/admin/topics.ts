@@ -9,9 +9,9 @@ import { describeCluster as describeClusterApi } from '../../protocol/schemas/60
 import { retryChange, throwIfUndecided, type Outcome, outcome, responseTimeout, confirmRepeated } from './changes.ts'
 import { deletionProtectionConfig, deletionProtectionMessage, isProtectedBy } from '../../common/deletion-protection.ts'
 import { errorName } from '../../common/errors.ts'
-import { describeTopicsConfigs } from './configs.ts'
+import { type ConfigEntry, describeTopicsConfigs } from './configs.ts'
 import type { BrokerInfo, Cluster, TopicInfo } from '../cluster.ts'
-import { checkCode, ClientError } from '../errors.ts'
+import { checkCode, ClientError, responseError } from '../errors.ts'
 
 export interface NewTopic {
   readonly name: string
@@ -70,6 +70,20 @@ export async function createTopics(
         topics.find((topic) => topic.name === name),
       ),
     )
+  })
+}
+
+/**
+ * Returns the settings that a new topic would get, without needing permission to read broker configs. There are no
+ * configs if the cluster would not create the topic.
+ */
+export function newTopicDefaults(cluster: Cluster, name: string, timeoutMs: Millis): Promise<{ readonly replicas: number; readonly configs: readonly Pick<ConfigEntry, 'name' | 'value'>[] }> {
+  const topics = [{ name, numPartitions: 1, replicationFactor: -1, assignments: [], configs: [] }]
+  return retryChange(cluster, timeoutMs, async (connection) => {
+    const [result] = (await connection.request(createTopicsApi, { topics, timeoutMs, validateOnly: true })).topics
+    const error = result?.errorCode ? responseError(result.errorCode, connection.address, result.errorMessage, { topic: name }) : undefined
+    if (error?.retriable === true) throw error
+    return { replicas: Math.max(1, result?.replicationFactor ?? 1), configs: result?.configs ?? [] }
   })
 }
 

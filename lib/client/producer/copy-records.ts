@@ -13,7 +13,7 @@ import {
 import type { NamedPartition } from '../topic-partition.ts'
 import { copiedBatch, isCopyable } from './copied-batch.ts'
 import type { BatchingProducer } from './producer.ts'
-import type { MergeRules } from '../../protocol/records/merge.ts'
+import { mergeBatches, type MergeRules } from '../../protocol/records/merge.ts'
 
 /** A run of records whose offsets are consecutive in both the source and the target. */
 export interface CopiedRun {
@@ -24,6 +24,12 @@ export interface CopiedRun {
 
 /** A Produce request has one batch per partition, so a copy first merges batches that would waste a round trip. */
 export const producedBatches: MergeRules = { smallBytes: 64 * 1024, mergedBytes: 512 * 1024, keepsAppendTime: false }
+
+/** Merges consecutive batches of one partition by those rules. Throws CodecError and DecodeError. */
+export async function mergeForProducing(batches: readonly Buffer[]): Promise<readonly Buffer[]> {
+  if (batches.some((batch) => codecOf(batch) !== 0)) await loadCodecs()
+  return mergeBatches(batches, 0, producedBatches)
+}
 
 /** Transforms a record into zero or more records, all of which keep the source offset. */
 export type RecordChange = (record: ConsumedRecord, from: NamedPartition) => readonly ConsumedRecord[]

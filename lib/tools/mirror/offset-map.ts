@@ -73,7 +73,7 @@ export class OffsetMap {
 }
 
 /**
- * Drops runs until at most `limit` remain. The gaps that this leaves grow in proportion to their age, so a group repeats
+ * Drops runs until at most `limit` remain. The resulting gaps grow in proportion to their age, so a group repeats
  * only a fraction of its lag. The first run and the newest half of the limit are always kept.
  */
 function thinned(runs: readonly CopiedRun[], limit: number): readonly CopiedRun[] {

@@ -1,12 +1,10 @@
 /** Plans the topics that a mirror or the restore of a dump writes to. All functions throw Failure. */
-import { retryChange } from '../../client/admin/changes.ts'
 import { alterConfigs } from '../../client/admin/configs.ts'
-import { createTopics, describeCluster } from '../../client/admin/topics.ts'
+import { createTopics, describeCluster, newTopicDefaults } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import { isTransient, ResponseError, responseError } from '../../client/errors.ts'
+import { ResponseError } from '../../client/errors.ts'
 import { type Configs, restoringConfig } from '../../common/backup.ts'
 import { plural } from '../../common/quantities.ts'
-import { createTopics as createTopicsApi } from '../../protocol/schemas/19-create-topics.ts'
 import { exit, Failure } from '../common/failure.ts'
 import { configDifferences, essentialConfigs, type SourceConfigs } from './copy-rules.ts'
 import { planTopics, type Step, type TopicState } from './plan.ts'
@@ -59,6 +57,8 @@ export async function planCopies(topics: readonly CopiedTopic[], target: CopyTar
     const { name, partitions, reservation } = topic
     const note = (text: string): void => void notes.push(`Topic "${name}" ${text}.`)
     const state = existing.get(name)
+    // The probe finds nothing if another process has just created its topic, so the next topic tries again.
+    if (Object.keys(defaults?.values ?? {}).length === 0) defaults = undefined
     const baseline = state === undefined ? (defaults ??= await defaultsFor(name, target)) : baselineOf(state)
     const wanted = target.replicas ?? Math.max(topic.replicas, baseline.replicas)
     const replicas = state === undefined || target.replicas !== undefined ? Math.min(wanted, brokers) : undefined
@@ -117,21 +117,10 @@ function valuesOf(configs: readonly { readonly name: string; readonly value: str
   return Object.fromEntries(configs.flatMap(({ name, value }) => (value === null ? [] : [[name, value]])))
 }
 
-/**
- * Returns the settings that a new topic would get, without needing permission to read broker configs. If the cluster
- * reports none, all essential configs are set, and the real creation reports any error.
- */
-function defaultsFor(name: string, { cluster, timeoutMs }: CopyTarget): Promise<Baseline> {
-  const topics = [{ name, numPartitions: 1, replicationFactor: -1, assignments: [], configs: [] }]
-  return retryChange(cluster, timeoutMs, async (connection) => {
-    const [result] = (await connection.request(createTopicsApi, { topics, timeoutMs, validateOnly: true })).topics
-    // A temporary error must not hide the defaults, because the topic could then get weaker settings.
-    const error = result?.errorCode
-      ? responseError(result.errorCode, connection.address, result.errorMessage, { topic: name })
-      : undefined
-    if (isTransient(error)) throw error as ResponseError
-    return { replicas: Math.max(1, result?.replicationFactor ?? 1), values: valuesOf(result?.configs ?? []) }
-  })
+/** If the cluster reports no defaults, all essential configs are set, and the real creation reports any error. */
+async function defaultsFor(name: string, { cluster, timeoutMs }: CopyTarget): Promise<Baseline> {
+  const { replicas, configs } = await newTopicDefaults(cluster, name, timeoutMs)
+  return { replicas, values: valuesOf(configs) }
 }
 
 /** Returns the configs that the target does not support. Essential configs are never left out. */

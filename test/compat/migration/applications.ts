@@ -11,7 +11,7 @@ export async function prepareApplications(libs: string, folder: string) {
   const jvm = [
     '-Xmx256m',
     '-Dlog4j2.level=WARN',
-    
+
     '-XX:+UseSerialGC',
     '-cp',
     join(libs, '*') + delimiter + folder,

@@ -234,11 +234,18 @@ t.test('a dump names an open transaction, and its restore sets no offset behind 
   assertMatch(t, dump, { code: 0, stderr: containing('a transaction is open in piped/0') })
   // The map function runs after the restore has read the end of the target.
   const produce = JSON.stringify([program, 'produce', 'piped', '-b', target.bootstrapServers])
-  await writeFile(join(cwd, 'intrude.cjs'), `module.exports = (record) => {
+  await writeFile(
+    join(cwd, 'intrude.cjs'),
+    `module.exports = (record) => {
     if (record.offset === 0) require('node:child_process').spawnSync(process.execPath, ${produce}, { input: 'foreign' })
     return record
-  }`)
-  assertMatch(t, await samsa(`restore --map intrude.cjs -b ${target.bootstrapServers}`, dump.stdout), failure(6, 'another producer has written to piped/0'))
+  }`,
+  )
+  assertMatch(
+    t,
+    await samsa(`restore --map intrude.cjs -b ${target.bootstrapServers}`, dump.stdout),
+    failure(6, 'another producer has written to piped/0'),
+  )
   t.strictSame(await target.offsets('pipers'), [])
 })
 

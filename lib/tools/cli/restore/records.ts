@@ -6,7 +6,7 @@ import {
   copyBatch,
   copyRecords,
   type CopiedRun,
-  producedBatches,
+  mergeForProducing,
   type RecordChange,
 } from '../../../client/producer/copy-records.ts'
 import type { BatchingProducer } from '../../../client/producer/producer.ts'
@@ -18,8 +18,6 @@ import {
   type DumpReader,
   parseLine,
 } from '../../dump/dump-file.ts'
-import { loadCodecs } from '../../../protocol/records/codecs.ts'
-import { mergeBatches } from '../../../protocol/records/merge.ts'
 
 /** How records are transformed and tracked while they are restored. */
 export interface CopyOptions {
@@ -61,7 +59,6 @@ export class RecordRestorer {
 
   /** Copies all records, or stops early when `isStopped` returns true. Throws Failure if the dump is corrupt. */
   async copy(name: string, isStopped: () => boolean): Promise<void> {
-    if (this.#format === 'batches') await loadCodecs()
     try {
       await this.#read(name, isStopped)
     } finally {
@@ -129,7 +126,7 @@ export class RecordRestorer {
     pending.batches = []
     pending.bytes = 0
     const to = { topic: rename(from.topic), partition: from.partition }
-    for (const bytes of mergeBatches(batches, 0, producedBatches))
+    for (const bytes of await mergeForProducing(batches))
       await copyBatch(this.#producer, to, wholeBatch(from, bytes), change, (run) => copied(to, run))
     const kept = change === undefined ? records : records.flatMap((record) => change(record, from))
     await copyRecords(this.#producer, to, kept, (run) => copied(to, run))
