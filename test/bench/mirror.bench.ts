@@ -4,6 +4,7 @@
  *
  *   --scale 0.01        use smaller backlogs
  *   --latencies 0,30    the round-trip times to both clusters, in milliseconds
+ *   --batches small,large
  *   --tools exact,renumbered,mirrormaker
  */
 import { writeFile } from 'node:fs/promises'
@@ -29,6 +30,7 @@ const { values: options } = parseArgs({
   options: {
     scale: { type: 'string', default: '1' },
     latencies: { type: 'string', default: '0,30' },
+    batches: { type: 'string', default: 'small,large' },
     tools: { type: 'string', default: 'exact,renumbered,mirrormaker' },
   },
 })
@@ -149,7 +151,7 @@ async function measure(tool: string, { topic, records }): Promise<void> {
   await deleteTopics(target.client, [copy[0].topic], timeoutMs)
 }
 
-for (const backlog of backlogs) {
+for (const backlog of backlogs.filter(({ topic }) => options.batches.includes(topic))) {
   await fill(backlog)
   for (roundTripMs of options.latencies.split(',').map(Number))
     for (const tool of options.tools.split(',')) await measure(tool, backlog)

@@ -8,7 +8,7 @@ import type { NamedPartition } from '../../client/topic-partition.ts'
 import type { Millis, Offset } from '../../common/ids.ts'
 import { clearDeleteHorizon, clearProducer } from '../../common/record-batch.ts'
 import { mergeBatches, type MergeRules } from '../../protocol/records/merge.ts'
-import { appendRestored, requestBatches, requestBytes } from '../backup/restore/records.ts'
+import { appendRestored, requestBatches } from '../backup/restore/records.ts'
 import { exit, Failure } from '../common/failure.ts'
 import type { Backlog, PartitionCopy } from './partition-mirror.ts'
 import type { PartitionProgress } from './progress.ts'
@@ -17,6 +17,8 @@ import type { SourcePosition } from './stored-position.ts'
 
 /** A short timeout lets the mirror notice that a cutover has released the topic, which gives a retriable error. */
 const timeoutMs: Millis = 5000
+/** A partition has one request in flight, so this size limits its rate on a long link. */
+const requestBytes = 4 << 20
 
 /** Creates the failure for a source partition that no longer has the records that were copied. */
 export function divergence(from: NamedPartition): Failure {
@@ -30,7 +32,7 @@ export function divergence(from: NamedPartition): Failure {
 }
 
 export class ExactCopy implements PartitionCopy {
-  /** Larger batches fill a request without being merged. */
+  /** With larger batches, a request carries at least a megabyte without any merging. */
   readonly mergeRules: MergeRules = { smallBytes: 1024, mergedBytes: 64 * 1024, keepsAppendTime: true }
   readonly #cluster: Cluster
   readonly #to: NamedPartition

@@ -43,7 +43,7 @@ function judge(claim: string, holds: boolean, details = ''): void {
 
 async function judgeRefusal(topic: string, reason: string): Promise<void> {
   const { code, stderr } = await run(`mirror cutover ${route} --topics ${topic} --yes`)
-  judge(`the cutover refuses because ${reason}`, code === 6 && stderr.includes(reason), stderr)
+  judge(`the cutover refuses with "${reason}"`, code === 6 && stderr.includes(reason), stderr)
 }
 
 async function judgeDamagedCopies(): Promise<void> {

@@ -10,7 +10,7 @@ import { concurrentPartitions, partitionsOf, readBatches, type RestoredPartition
 import type { RestoreJob } from './job.ts'
 
 /** The limits for the bytes and batches in one request, so that no request keeps a broker busy for long. */
-export const requestBytes = 1 << 20
+const requestBytes = 1 << 20
 export const requestBatches = 1000
 
 /** Writes the records of all restored topics. Throws Failure, ResponseError and ClientError. */

@@ -58,7 +58,7 @@ export async function complete(program: Command, words: readonly string[]): Prom
     pending !== undefined
       ? await valuesOf(pending, last, words)
       : last.startsWith('-')
-        ? optionsOf(command)
+        ? optionsOf(ownerOfOptions(command))
         : [...commandsOf(command), ...(await argumentsOf(path, given, words))]
   for (const [word, description] of suggestions) if (word.startsWith(last)) print(`${word}\t${description}`)
 }
@@ -76,6 +76,7 @@ function parse(program: Command, words: readonly string[]) {
   for (const word of words) {
     if (pending !== undefined) pending = undefined
     else if (word.startsWith('-')) {
+      command = ownerOfOptions(command)
       const option = command.options.find((candidate) => candidate.long === word || candidate.short === word)
       pending = option?.required === true ? option : undefined
     } else {
@@ -88,6 +89,12 @@ function parse(program: Command, words: readonly string[]) {
     }
   }
   return { command, path, given, pending }
+}
+
+/** Returns the default subcommand if there is one, because it takes the options. Commander has no accessor for it. */
+function ownerOfOptions(command: Command): Command {
+  const name: unknown = Reflect.get(command, '_defaultCommandName')
+  return command.commands.find((subcommand) => subcommand.name() === name) ?? command
 }
 
 function commandsOf(command: Command): Suggestion[] {
