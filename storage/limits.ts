@@ -27,6 +27,8 @@ export interface StoreLimits {
   readonly erasureMs: Millis
   /** The part of the journal that the drain holds in memory. With many logs, it is up to 16 times as large. */
   readonly copyBytes: number
+  /** The drain's share of the node's memory, which limits that part. */
+  readonly maxCopyBytes: number
   /** The size from which a batch counts as large. */
   readonly directBatchBytes: number
   /** A log switches to direct writes after this much data in large batches. */
@@ -46,6 +48,7 @@ export const defaultLimits: StoreLimits = {
   drainDelayMs: 45_000,
   erasureMs: 3_600_000,
   copyBytes: 8 << 20,
+  maxCopyBytes: 128 << 20,
   directBatchBytes: 8 << 10,
   directAfterBytes: 2 << 20,
 }

@@ -28,6 +28,8 @@ export interface ReadLimits {
   readonly endOffset: Offset
   /** Return the first batch even if it is larger than `maxBytes`, so that a reader always makes progress (KIP-74). */
   readonly atLeastOne: boolean
+  /** Lets each buffer of the result hold several consecutive batches, which saves a heap object for each batch. */
+  readonly asRanges?: boolean
 }
 
 /**
@@ -413,7 +415,7 @@ export interface Store {
    */
   lossReported(): Promise<void>
   /** The bytes of record batches that the store holds in memory. */
-  readonly memoryUse: { readonly tailCache: number; readonly writeQueue: number }
+  readonly memoryUse: { readonly tailCache: number; readonly writeQueue: number; readonly drain: number }
   /** Describes the store. The cost is proportional to the number of logs and files. */
   layout(): StoreLayout
   /** Starts the drain of a store that was opened with `defersDrain`. `topicName` names the folders of new logs. */

@@ -17,6 +17,7 @@ import { ResponseError, ClientError, connectReason, isTransient, shouldRetry } f
 import { firstResponse } from './hedged-request.ts'
 import type { ClientDeps } from './deps.ts'
 import { leaderCheckMs, withWatch } from './time-limit.ts'
+import { DeletedTopics } from './deleted-topics.ts'
 
 /** Connection, retry and metadata settings. See `defaultClusterOptions` for the defaults. */
 export interface ClusterOptions extends ConnectionOptions {
@@ -107,6 +108,7 @@ interface CachedTopic {
 export class Cluster {
   readonly options: ClusterOptions
   readonly deps: ClientDeps
+  readonly deletedTopics: DeletedTopics
   /** Connections keyed by purpose and address, including pending and closed ones. */
   readonly #connections = new Map<string, Promise<Connection>>()
   readonly #open = new Map<string, Connection>()
@@ -122,6 +124,7 @@ export class Cluster {
   constructor(options: Partial<ClusterOptions> & Pick<ClusterOptions, 'bootstrap'>, deps: ClientDeps) {
     this.options = { ...defaultClusterOptions, ...options }
     this.deps = deps
+    this.deletedTopics = new DeletedTopics(this.#topics, this.options.metadataMaxAgeMs, (names) => this.metadata(names))
     // Disable the listener leak warning, because every connection adds a listener to this signal.
     setMaxListeners(0, this.#ended.signal)
   }
@@ -148,6 +151,7 @@ export class Cluster {
     this.#brokers = new Map(view.brokers.map((broker) => [broker.id, broker]))
     for (const broker of view.brokers) this.#advertised.add(formatAddress(broker))
     const readAt = this.deps.clock.monotonic()
+    const { size } = this.#topics
     for (const info of view.topics) {
       if (info.error !== 'NONE') continue
       this.#topics.set(info.name, {
@@ -156,6 +160,7 @@ export class Cluster {
         answeredBy: view.answeredBy,
       })
     }
+    if (this.#topics.size > size) void this.deletedTopics.evict(readAt)
     return view
   }
 

@@ -2,6 +2,7 @@
 import type { Address } from '../common/address.ts'
 import type { Clock, Random } from '../common/deps.ts'
 import type { Login } from './sasl.ts'
+import type { FetchGate } from './consumer/fetch-gate.ts'
 
 /** Receives the events of a channel. `onClose` is called exactly once, and no event follows it. */
 export interface ChannelListener {
@@ -33,4 +34,6 @@ export interface ClientDeps {
   readonly random: Random
   /** The SASL authenticator, or undefined if the client does not authenticate. */
   readonly login?: Login | undefined
+  /** Limits the memory of the only consumer that uses this client. */
+  readonly fetchGate?: FetchGate | undefined
 }

@@ -56,7 +56,9 @@ function newSharedBuffers(): ReadBuffers {
 export class FrameSplitter {
   /** The memory that the incomplete frame holds. */
   heldBytes = 0
-  readonly #mayPreallocate: (bytes: number) => boolean
+  /** Whether the next read may be a long one, if the last frame was large. */
+  mayReadLong = true
+  readonly #mayPreallocate: (frameBytes: number, arrivedBytes: number) => boolean
   #maxBytes: number
   #ownBuffer: Buffer | undefined
   /**
@@ -82,9 +84,9 @@ export class FrameSplitter {
    * as a view, unless the chunk is from `nextBuffer`. Other frames get a separate buffer, which may be pooled. The
    * receiver of a frame may `release` it.
    *
-   * If `mayPreallocate` rejects the size of a buffer, an incomplete frame gets only twice the size that has arrived.
+   * If `mayPreallocate` returns false, an incomplete frame gets only twice the size that has arrived.
    */
-  constructor(maxBytes: number, mayPreallocate: (bytes: number) => boolean = () => true) {
+  constructor(maxBytes: number, mayPreallocate: (frameBytes: number, arrivedBytes: number) => boolean = () => true) {
     this.#mayPreallocate = mayPreallocate
     this.#maxBytes = maxBytes
   }
@@ -100,7 +102,7 @@ export class FrameSplitter {
     if (this.#block !== undefined) return (this.#readBuffer = this.#restOfBlock(this.#block))
     if (!mayShare) return (this.#readBuffer = this.#ownBuffer ??= Buffer.allocUnsafeSlow(readBufferBytes >> 2))
     sharedBuffers ??= newSharedBuffers()
-    return (this.#readBuffer = this.#wasLarge ? sharedBuffers.long : sharedBuffers.usual)
+    return (this.#readBuffer = this.#wasLarge && this.mayReadLong ? sharedBuffers.long : sharedBuffers.usual)
   }
 
   #restOfBlock(block: Buffer): Buffer {
@@ -122,6 +124,11 @@ export class FrameSplitter {
   /** Changes the limit for the next frames. */
   limit(maxBytes: number): void {
     this.#maxBytes = maxBytes
+  }
+
+  /** Whether the last complete frame was larger than a usual read. */
+  get wasLarge(): boolean {
+    return this.#wasLarge
   }
 
   /** Number of bytes received so far for the incomplete frame. */
@@ -212,7 +219,7 @@ export class FrameSplitter {
   /** Replaces the buffer of the incomplete frame by one of at least `needed` bytes. */
   #grow(needed: number): Buffer {
     const preferred = needed > trustedBytes ? this.#size : Math.max(preallocatedBytes, 8 * needed)
-    const grown = this.#mayPreallocate(Math.min(this.#size, preferred)) ? preferred : 2 * needed
+    const grown = this.#mayPreallocate(this.#size, needed) ? preferred : 2 * needed
     // Use the pool only if the receiver reads with `nextBuffer`, because other receivers never release their frames.
     const isForPool = grown >= this.#size && this.#readBuffer !== undefined
     const larger = isForPool ? takeBuffer(this.#size) : Buffer.allocUnsafe(Math.min(this.#size, grown))

@@ -117,6 +117,11 @@ export function computedCrc(batch: Buffer): number {
   return crc32cOfRange(batch, attributesAt, batch.length)
 }
 
+/** Whether the batch in [start, end) has the CRC-32C that its header states. */
+export function hasValidCrc(bytes: Buffer, start: number, end: number): boolean {
+  return int32At(bytes, start + 17) === (crc32cOfRange(bytes, start + attributesAt, end) | 0)
+}
+
 /** Updates the stored CRC after a change. */
 export function rewriteCrc(batch: Buffer): void {
   batch.writeUInt32BE(computedCrc(batch), 17)
@@ -241,6 +246,18 @@ export function lastSequence(batch: Buffer): number {
 /** Number of records, as stated in the header. */
 export function recordCount(batch: Buffer): number {
   return int32At(batch, 57)
+}
+
+/** Returns the number of records in consecutive batches, of which the last may be incomplete. */
+export function totalRecordCount(batches: Buffer): number {
+  let count = 0
+  for (
+    let at = 0;
+    at + batchHeaderBytes <= batches.length;
+    at += Math.max(batchHeaderBytes, batchSizeBytes(batches, at))
+  )
+    count += int32At(batches, at + 57)
+  return count
 }
 
 /**

@@ -335,9 +335,14 @@ export const logConfigs = {
     'Maximum bytes per second that compaction reads and writes.',
     { scope: 'cluster-wide' },
   ),
-  'log.cleaner.dedupe.buffer.size': define('long', '134217728', 'Memory that compaction uses to deduplicate keys.', {
-    scope: 'cluster-wide',
-  }),
+  'log.cleaner.dedupe.buffer.size': define(
+    'long',
+    '134217728',
+    'Memory that compaction uses to deduplicate keys. If this is not set, a small samsa.memory.bytes lowers it.',
+    {
+      scope: 'cluster-wide',
+    },
+  ),
   'log.cleaner.io.buffer.size': define('int', '524288', 'Kafka: size of the compaction I/O buffer.', {
     min: 0,
     scope: 'cluster-wide',

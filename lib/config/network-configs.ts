@@ -265,7 +265,7 @@ export const networkConfigs = {
   'queued.max.request.bytes': define(
     'long',
     '-1',
-    'Maximum total size of the requests in memory. Further requests are not read until memory is available. Zero or less means 1.25 times socket.request.max.bytes.',
+    'Maximum total size of the requests in memory. Further requests above 16 KiB are not read until memory is available. Zero or less means 1.25 times socket.request.max.bytes, or less with a small samsa.memory.bytes.',
   ),
   'socket.connection.setup.timeout.ms': define(
     'long',

@@ -21,10 +21,16 @@ export const samsaConfigs = {
     'Cluster id for a new data directory, as 22 characters of URL-safe base64. A random id is generated if this is not set.',
     { importance: 'low' },
   ),
+  'samsa.memory.bytes': define(
+    'long',
+    null,
+    'Memory that the node may use, which it divides among requests, responses, HTTP, the tail cache, the drain and compaction. The default is the memory limit of its container or systemd unit, or else the memory of the machine.',
+    { min: 134217728, importance: 'high' },
+  ),
   'samsa.tail.cache.bytes': define(
     'long',
     '16777216',
-    'Size of the cache for the newest batches of all partitions. It serves consumers and follower fetches near the log end.',
+    'Size of the cache for the newest batches of all partitions. It serves consumers and follower fetches near the log end. If this is not set, a small `samsa.memory.bytes` lowers it.',
     { min: 0, importance: 'high' },
   ),
   'samsa.disk.reserve.bytes': define(
@@ -56,6 +62,12 @@ export const samsaConfigs = {
     '16777216',
     'Maximum size of the responses that are buffered for a slow client. Above this size, the node stops reading from the connection.',
     { min: 1 },
+  ),
+  'samsa.connection.stall.timeout.ms': define(
+    'int',
+    '3000',
+    'Time after which a client that has stopped sending its request or reading its response is disconnected, if other clients need its memory.',
+    { min: 100 },
   ),
   'samsa.login.timeout.ms': define(
     'int',

@@ -34,6 +34,8 @@ export class DrainRound {
   #current: { readonly pass: DrainPass; readonly window: JournalWindow; readonly horizon: Position } | undefined
   /** The position up to which the passes have gone. */
   drainedTo: Position = 0
+  /** The memory that the current window may use. */
+  windowBytes = 0
   /** The first error that has kept batches in the journal. */
   problem: StorageError | undefined
 
@@ -63,6 +65,7 @@ export class DrainRound {
   async close(): Promise<void> {
     const window = this.#current?.window
     this.#current = undefined
+    this.windowBytes = 0
     await window?.close()
   }
 
@@ -76,10 +79,12 @@ export class DrainRound {
       due.reduce((oldest, { position }) => Math.min(oldest, position), goal.horizon),
     )
     const chunkBytes = Math.ceil(limits.copyBytes / chunksPerCopyBytes)
-    const end = from + limits.copyBytes * Math.min(maxScale, Math.max(1, due.length / logsPerCopyBytes))
+    const scale = Math.min(maxScale, Math.max(1, due.length / logsPerCopyBytes))
+    const end = from + Math.min(limits.copyBytes * scale, limits.maxCopyBytes)
     // The batches of format 2 are not in journal files, and get a separate pass.
     const horizon = Math.min(goal.horizon, from < firstPosition ? firstPosition : end - (end % chunkBytes))
     const window = new JournalWindow(journal, { from, to: horizon, chunkBytes })
+    this.windowBytes = from < firstPosition ? 0 : horizon - from
     const parts = { ...this.#parts, batches: new StoredBatches(window, segments) }
     // Only the last pass rewrites stale files, so it includes the logs that have no batches in the journal.
     const isLast = horizon === goal.horizon

@@ -67,6 +67,8 @@ export class Drain {
    * large journal from format 3 does not block appends while it is migrated.
    */
   #backlogBytes: number
+  /** The round that is running. */
+  current: DrainRound | undefined
   /** The reason why the last round has left batches in the journal. */
   problem: StorageError | undefined
 
@@ -198,6 +200,7 @@ export class Drain {
       queue.allowUntil((allowedEnd += work.bytes / 2))
     }
     const round = new DrainRound({ ...this.#parts, onWork, budget: () => this.#budget(reserveUse) }, undrained, goal)
+    this.current = round
     try {
       while (!round.isDone) {
         throttle.from = this.#endAtLimit(throttleFactor)
@@ -212,6 +215,7 @@ export class Drain {
     } finally {
       queue.allowUntil(Infinity)
       throttle.stop()
+      this.current = undefined
       await round.close()
     }
     return round.problem

@@ -37,7 +37,8 @@ export class VarintReader {
   }
 
   unsigned(): number {
-    let [value, unit] = [0, 1]
+    let value = 0
+    let unit = 1
     while (true) {
       const byte = this.#buffer[this.#at++] ?? 0
       if (byte < 128) return value + byte * unit

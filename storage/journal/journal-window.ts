@@ -54,6 +54,10 @@ export class JournalWindow {
     return locations.map((location) => (isInside(location) ? inside[nextInside++] : others[nextOther++]))
   }
 
+  fileOf(position: Position): JournalFile | undefined {
+    return this.#journal.fileOf(position)
+  }
+
   readSync(location: BatchLocation): Buffer | undefined {
     return this.#journal.readSync(location)
   }

@@ -37,7 +37,7 @@ const store: Store = {
   metadata: memory.metadata,
   closedCleanly: false,
   keptLogs: true,
-  memoryUse: { tailCache: 0, writeQueue: 0 },
+  memoryUse: { tailCache: 0, writeQueue: 0, drain: 0 },
   history: undefined,
   saveHistory: () => Promise.resolve(),
   salvagedMetadata: () => memory.salvagedMetadata(),

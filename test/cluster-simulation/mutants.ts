@@ -100,12 +100,7 @@ const between: readonly Mutant[] = [
     name: 'damaged-left-out',
     about: 'readers get no damaged records, and no error either',
     file: 'storage/log/log-reader.ts',
-    edits: [
-      [
-        "      if (batches.length > 0) break\n      throw corruptRange(topicPartition, { from: location.base, to: end }, fault ?? '')\n",
-        '      nextOffset = end\n      continue\n',
-      ],
-    ],
+    edits: [['throw corruptRange(state.topicPartition, damage, damage.fault)', 'return this.read(damage.to, limits)']],
   },
   {
     name: 'new-replica-in-sync',

@@ -61,9 +61,9 @@ t.test('a store reports its memory and the sizes of its files before and after i
   const store = await disk.open({ format: 3, tailCacheBytes: 400, reserve: reserveWith(() => free) })
   const logs = await Promise.all([1, 2].map((n) => store.logs.open(partition(n))))
   const appends = logs.map((log) => appendOne(log, { producerId: 1 }))
-  t.strictSame(store.memoryUse, { tailCache: 2 * (61 + 256), writeQueue: 2 * (61 + 48) })
+  t.strictSame(store.memoryUse, { tailCache: 2 * (61 + 256), writeQueue: 2 * (61 + 48), drain: 0 })
   await Promise.all(appends)
-  t.strictSame(store.memoryUse, { tailCache: 61 + 256, writeQueue: 0 })
+  t.strictSame(store.memoryUse, { tailCache: 61 + 256, writeQueue: 0, drain: 0 })
   const journalBytes = store.logs.journal.end - firstPosition
   const common = { segmentBytes: 0, drainProblem: undefined, missingFiles: [], producers: 2, isDiskSlow: false }
   t.strictSame(store.layout(), { ...common, format: 3, journalBytes, unmigratedBytes: journalBytes })

@@ -131,7 +131,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   'lib/tools/redrive': ['lib/common', 'lib/protocol', 'lib/client', 'lib/tools/common'],
   'lib/web/http': [
     'lib/common',
-    'lib/io/delay.ts',
+    'lib/io',
     'lib/config',
     'lib/client',
     'lib/schema',

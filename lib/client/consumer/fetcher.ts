@@ -20,6 +20,7 @@ import { ResponseError, isTransient, withOperation } from '../errors.ts'
 import { BatchPreparation } from './batch-preparation.ts'
 import { type ConsumerOptions, defaultConsumerOptions, truncationText } from './consumer-options.ts'
 import { FetchBuffer } from './fetch-buffer.ts'
+import type { FetchLimits } from './fetch-gate.ts'
 import { FetchSession } from './fetch-session.ts'
 import {
   decodeBatch,
@@ -85,6 +86,8 @@ export class Fetcher {
       outOfRange: (position) => this.#outOfRange(position, ''),
       onTruncation: (truncation) => this.#reportTruncation(truncation),
     })
+    const { fetchGate } = cluster.deps
+    if (fetchGate !== undefined) fetchGate.dropBuffer = () => this.#dropBuffer()
   }
 
   /** Adds partitions, or seeks in partitions that are already assigned and drops their buffered records. */
@@ -126,6 +129,10 @@ export class Fetcher {
     if (position === undefined) return
     position.isPaused = false
     this.#fetchMore()
+  }
+
+  #dropBuffer(): void {
+    for (const position of [...this.#positions.values()]) this.seek(position, this.#returnedOf(position))
   }
 
   /** Stores a position as a new object, so that responses to earlier fetches are recognized as stale. */
@@ -196,6 +203,7 @@ export class Fetcher {
 
   async #waitForMore(): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure
+    this.#cluster.deps.fetchGate?.drained()
     this.#fetchMore()
     await new Promise<void>((resolve) => (this.#waiting = resolve))
   }
@@ -301,28 +309,31 @@ export class Fetcher {
     const connection = await withLeaderWatch(this.#cluster, replica, fetches, leaderCheckMs, opening, () =>
       this.#fetchMore(),
     )
-    const { maxWaitMs, minBytes, maxBytes, partitionMaxBytes, isolation, rackId } = this.#options
+    const { minBytes, partitionMaxBytes, isolation, rackId } = this.#options
     const usesIds =
       connection.supports(fetchApi, fetchByName + 1) && fetches.every(({ topicId }) => topicId !== zeroUuid)
     let session = this.#sessions.get(replica)
     if (session === undefined) this.#sessions.set(replica, (session = new FetchSession(partitionMaxBytes)))
-    const request = connection.request(
-      fetchApi,
-      {
-        maxWaitMs,
-        minBytes,
-        maxBytes,
-        isolationLevel: isolationLevel(isolation),
-        rackId: this.#now() < this.#nearbyAfter ? '' : rackId,
-        ...session.next(fetches, usesIds),
-      },
-      {
-        ...(usesIds ? {} : { maxVersion: fetchByName }),
-        timeoutMs: maxWaitMs + this.#cluster.options.requestTimeoutMs,
-      },
-    )
-    const giveUp = (): void => connection.abandon('and other brokers report a new leader')
-    const reply = await withLeaderWatch(this.#cluster, replica, fetches, maxWaitMs + leaderCheckMs, request, giveUp)
+    const send = ({ maxWaitMs, maxBytes }: FetchLimits): Promise<ResponseOf<typeof fetchApi>> => {
+      const request = connection.request(
+        fetchApi,
+        {
+          maxWaitMs,
+          minBytes,
+          maxBytes,
+          isolationLevel: isolationLevel(isolation),
+          rackId: this.#now() < this.#nearbyAfter ? '' : rackId,
+          ...session.next(fetches, usesIds),
+        },
+        {
+          ...(usesIds ? {} : { maxVersion: fetchByName }),
+          timeoutMs: maxWaitMs + this.#cluster.options.requestTimeoutMs,
+        },
+      )
+      const giveUp = (): void => connection.abandon('and other brokers report a new leader')
+      return withLeaderWatch(this.#cluster, replica, fetches, maxWaitMs + leaderCheckMs, request, giveUp)
+    }
+    const reply = await (this.#cluster.deps.fetchGate?.fetch(replica, this.#options, send) ?? send(this.#options))
     if (!session.accepts(reply)) {
       // The session error may be caused by outdated topic ids.
       for (const { topic } of fetches) this.#cluster.markStale(topic)

@@ -254,11 +254,14 @@ export function mustRenumber({ ready, inFlight, renumberFrom }: BatchQueue): boo
   return inFlight.length === 0 && ready[0] !== undefined && ready[0].order >= renumberFrom
 }
 
+/** Returns the identity with the next epoch, or undefined after the last epoch. */
+export function nextIdentity({ id, epoch }: ProducerIdentity): ProducerIdentity | undefined {
+  return epoch === lastEpoch ? undefined : { id, epoch: epoch + 1 }
+}
+
 /** Renumbers all ready batches in the next producer epoch. After the last epoch, the queue needs a new producer id. */
 export function renumber(queue: BatchQueue): void {
-  const { identity } = queue
-  queue.identity =
-    identity === undefined || identity.epoch === lastEpoch ? undefined : { id: identity.id, epoch: identity.epoch + 1 }
+  queue.identity = queue.identity && nextIdentity(queue.identity)
   queue.nextSequence = 0
   queue.renumberFrom = Infinity
   for (const batch of queue.ready) {

@@ -22,6 +22,7 @@ import {
   mustRenumber,
   abandonSequence,
   mayBeInLog,
+  nextIdentity,
   noIdentity,
   type ProducerIdentity,
   renumber,
@@ -100,6 +101,16 @@ export class BatchSender {
   stop(error: Error): void {
     this.#stopped = error
     this.drain()
+  }
+
+  /**
+   * Gives future queues a higher epoch than a dropped queue had. If its partition still exists, the leader would
+   * otherwise mistake their first sequence numbers for duplicates.
+   */
+  forget({ identity }: BatchQueue): void {
+    const fresh = this.#identity
+    if (this.#options.idempotent && fresh !== undefined && identity?.id === fresh.id && identity.epoch >= fresh.epoch)
+      this.#identity = nextIdentity(identity)
   }
 
   #isReady(): boolean {

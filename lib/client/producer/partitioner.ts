@@ -29,6 +29,10 @@ export class Partitioner {
     if (this.#sticky.get(topic.name) === partition) this.#choose(topic, partition)
   }
 
+  forget(topic: string): void {
+    this.#sticky.delete(topic)
+  }
+
   #choose(topic: TopicInfo, previous: number | undefined): number {
     const led = topic.partitions.filter(({ leader, partition }) => leader >= 0 && partition !== previous)
     const chosen =

@@ -98,12 +98,13 @@ const unacknowledgedBatchBytes = 16 * 1024
 export class BatchingProducer {
   readonly #cluster: Cluster
   readonly #options: ProducerOptions
-  readonly #queues: BatchQueue[] = []
+  readonly #queues = new Set<BatchQueue>()
   readonly #byTopic = new Map<string, BatchQueue[]>()
   readonly #topics: TopicLookup
   readonly #partitioner: Partitioner
   readonly #sender: BatchSender
   #bufferedBytes = 0
+  #deletedTopicCount = 0
   /** Number of batches that have been neither acknowledged nor failed. */
   #unfinished = 0
   #lingering: Timer | undefined
@@ -297,7 +298,7 @@ export class BatchingProducer {
     while (queues.length < info.partitions.length) {
       const queue = newQueue(topic, queues.length)
       queues.push(queue)
-      this.#queues.push(queue)
+      this.#queues.add(queue)
     }
     return queues
   }
@@ -356,7 +357,25 @@ export class BatchingProducer {
     this.#bufferedBytes += pieces.reduce((sum, { builder }) => sum + builder.sizeBytes, 0) - batch.builder.sizeBytes
   }
 
+  /** Drops the empty queues of deleted topics. A transaction keeps them, because it cannot choose a new epoch. */
+  #forgetDeletedTopics(): void {
+    const { count } = this.#cluster.deletedTopics
+    if (count === this.#deletedTopicCount || this.#options.transaction !== undefined) return
+    this.#deletedTopicCount = count
+    for (const [topic, queues] of this.#byTopic) {
+      if (this.#cluster.knownTopic(topic) !== undefined || !queues.every(isEmpty)) continue
+      this.#byTopic.delete(topic)
+      this.#partitioner.forget(topic)
+      for (const queue of queues) {
+        this.#queues.delete(queue)
+        this.#sender.forget(queue)
+      }
+    }
+  }
+
   #finished(outcome: BatchOutcome): void {
+    // A failure may be reported while the sender is building a request, when its identity must not change.
+    if (outcome.error === undefined) this.#forgetDeletedTopics()
     this.#bufferedBytes -= outcome.bytes
     this.#unfinished--
     this.#options.onOutcome(outcome)
@@ -364,6 +383,10 @@ export class BatchingProducer {
       for (const resume of this.#waitingForMemory.splice(0)) resume()
     if (this.#unfinished === 0) for (const resume of this.#waitingForFlush.splice(0)) resume()
   }
+}
+
+function isEmpty({ open, ready, inFlight }: BatchQueue): boolean {
+  return open === undefined && ready.length + inFlight.length === 0
 }
 
 function waitFor(batch: Batch, first: number, count: number, done: Waiter['done']): void {

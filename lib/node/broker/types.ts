@@ -89,6 +89,18 @@ export interface FetchRequest {
   /** The consumer's client id, or undefined for the node's internal reads. */
   readonly clientId?: string | null
   readonly partitions: readonly FetchPartition[]
+  /** Undefined for the node's internal reads, which never wait for clients. */
+  readonly memory?: ReadMemory | undefined
+}
+
+/** The memory for the records of one response. A reservation ends with its request at the latest. */
+export interface ReadMemory {
+  /**
+   * Replaces the reservation, and returns the size limit for the reads, which may be below `wantedBytes`. The first
+   * batch may exceed that limit (KIP-74), so `batchBytes` is its largest expected size.
+   */
+  reserve(wantedBytes: number, batchBytes?: number): number | Promise<number>
+  release(): void
 }
 
 /** The result for one partition. */
@@ -102,7 +114,7 @@ export interface FetchResult {
   readonly abortedTransactions: readonly { readonly producerId: ProducerId; readonly firstOffset: Offset }[] | undefined
   readonly divergingEpoch: { readonly epoch: LeaderEpoch; readonly endOffset: Offset } | undefined
   readonly preferredReadReplica: NodeId
-  /** The record batches. The caller holds a reference to each pooled buffer, and may release it after use. */
+  /** Buffers of one or more batches. The caller holds a reference to each, and may release it after use. */
   readonly records: readonly Buffer[]
 }
 

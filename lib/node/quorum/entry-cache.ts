@@ -21,6 +21,9 @@ export interface LogExtent {
   epochAt(offset: Offset): Epoch
 }
 
+/** The memory of the objects of an entry, which is more than a small entry itself. */
+export const entryOverheadBytes = 512
+
 /** The cache of one replica. */
 export class EntryCache {
   readonly #maxBytes: number
@@ -44,12 +47,16 @@ export class EntryCache {
   }
 
   /** Adds an entry, unless it is cached. */
-  put(offset: Offset, entry: CachedEntry): void {
+  put(offset: Offset, given: CachedEntry): void {
+    // A view would keep its whole allocation in memory, such as a slab or the response that it arrived in.
+    const bytes = Buffer.allocUnsafeSlow(given.bytes.length)
+    bytes.set(given.bytes)
+    const entry = { ...given, bytes }
     const there = this.#entries.get(offset)
     if (there === undefined) this.#entries.set(offset, [entry])
     else if (there.some(({ epoch }) => epoch === entry.epoch)) return
     else there.push(entry)
-    this.#bytes += entry.bytes.length
+    this.#bytes += entry.bytes.length + entryOverheadBytes
   }
 
   /** Evicts the oldest entries until the cache is within its size limit, but keeps entries that are not durable yet. */
@@ -60,7 +67,7 @@ export class EntryCache {
         ({ epoch }) => offset >= log.durableEndOffset && offset < log.endOffset && log.epochAt(offset) === epoch,
       )
       if (kept.length === entries.length) continue
-      for (const entry of entries) if (!kept.includes(entry)) this.#bytes -= entry.bytes.length
+      for (const entry of entries) if (!kept.includes(entry)) this.#bytes -= entry.bytes.length + entryOverheadBytes
       if (kept.length === 0) this.#entries.delete(offset)
       else this.#entries.set(offset, kept)
       if (this.#bytes <= this.#maxBytes) return

@@ -8,7 +8,7 @@ import type { Clock, Logger, Random } from '../../common/deps.ts'
 import type { LogLevels } from '../../common/log-levels.ts'
 import type { Later } from '../../io/later.ts'
 import type { Turns } from '../../io/turns.ts'
-import type { Broker } from '../broker/types.ts'
+import type { Broker, ReadMemory } from '../broker/types.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import type { ApiSchema, Decoded, Encodable, Fields } from '../../protocol/schema.ts'
 import type { Quorum } from '../quorum/types.ts'
@@ -43,6 +43,8 @@ export interface RequestContext {
    * connection have the same signal, which therefore identifies the connection.
    */
   readonly signal: AbortSignal
+  /** The memory that a handler must reserve before it reads records. */
+  readonly memory?: ReadMemory | undefined
   /** Passes references to pooled buffers to the connection, which releases them once it has sent the response. */
   readonly releaseWhenSent?: ((buffers: readonly Buffer[]) => void) | undefined
 }

@@ -16,6 +16,7 @@ import type { PeerRouter } from './listeners/peer-router.ts'
 import type { QuorumSettings } from './settings.ts'
 import type { ShutdownStack } from './shutdown-stack.ts'
 import type { NodeOptions } from './types.ts'
+import type { NodeBudget } from './budget.ts'
 
 /** A node whose listeners are bound. */
 export interface NodeContext extends NodeOptions {
@@ -24,6 +25,7 @@ export interface NodeContext extends NodeOptions {
   /** The clock for everything that detects failures of other nodes, of clients or of the disk. */
   readonly runningClock: RunningClock
   readonly turns: Turns
+  readonly budget: NodeBudget
   readonly random: Random
   /** Identifies this run of the node. */
   readonly incarnationId: Uuid

@@ -21,6 +21,8 @@ import type { BrokerRegistration } from './membership/broker-registration.ts'
 import { healthMetrics } from './metrics/health-metrics.ts'
 import { NodeMetrics } from './metrics/node-metrics.ts'
 import type { NodeOptions } from './types.ts'
+import type { NodeBudget } from './budget.ts'
+import { budgetMetrics } from './metrics/budget-metrics.ts'
 
 /** The components of the node that have started so far. */
 export interface NodeParts {
@@ -29,6 +31,7 @@ export interface NodeParts {
   readonly replica?: LocalReplica
   readonly certificates?: CertificateExpiry
   readonly store?: Store
+  readonly budget?: NodeBudget
   readonly directoryCheck?: { readonly advice: string | undefined }
   /** Set if the node has left its cluster because of a fork. The message gives the cause and the operator's options. */
   readonly fork?: string
@@ -150,6 +153,7 @@ export class LocalNodeView implements LocalNode {
       ...(await this.counters.families(quorum, broker, store?.layout())),
       ...(health ? healthMetrics(health.report) : []),
       ...(certificates ? [certificates.metric()] : []),
+      ...(this.#parts.budget ? budgetMetrics(this.#parts.budget, store) : []),
     ]
   }
 

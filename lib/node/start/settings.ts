@@ -14,6 +14,7 @@ import type { GroupSettings } from '../coordinator/groups/shard-types.ts'
 import type { TransactionSettings } from '../coordinator/transactions/shard-types.ts'
 import { configKey, type MetadataImage } from '../metadata/image.ts'
 import type { NodeLimits } from './types.ts'
+import type { NodeBudget } from './budget.ts'
 
 /**
  * Returns a function that applies the dynamic configs to the node's config. The result is cached until the configs
@@ -159,6 +160,7 @@ export function cleanupSettings(
   node: BrokerConfig,
   metadata: { readonly image: MetadataImage },
   random: Random,
+  budget: Pick<NodeBudget, 'shares' | 'compaction'>,
 ): CleanupOptions {
   const configOf = effectiveConfig(nodeId, node)
   return {
@@ -166,13 +168,16 @@ export function cleanupSettings(
     compacts: node['log.cleaner.enable'],
     cleanerSettings: () => {
       const config = configOf(metadata.image)
+      const { perBroker, clusterDefault } = brokerLayers(metadata.image.configs, nodeId, node)
+      const isMapSet = [perBroker, clusterDefault].some((layer) => layer?.has('log.cleaner.dedupe.buffer.size'))
       return {
         backoffMs: config['log.cleaner.backoff.ms'],
         bytesPerSecond: config['log.cleaner.io.max.bytes.per.second'],
-        mapBytes: config['log.cleaner.dedupe.buffer.size'],
+        mapBytes: isMapSet ? config['log.cleaner.dedupe.buffer.size'] : budget.shares.compaction,
       }
     },
     random,
+    memory: budget.compaction,
   }
 }
 

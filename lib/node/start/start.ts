@@ -56,6 +56,7 @@ import { RunningClock } from '../../io/running-clock.ts'
 import { Turns } from '../../io/turns.ts'
 import { LongTurns } from './process/long-turns.ts'
 import { watchProcessUsage } from './process/process-usage.ts'
+import { nodeBudget } from './budget.ts'
 
 /** How long a stopping active controller waits for its successor. */
 const resignMs: Millis = 1000
@@ -118,7 +119,10 @@ async function bindPorts(options: NodeOptions, shutdown: ShutdownStack, ports: S
   ports.push(() => faults?.heal('all'))
   const clock = faults === undefined ? ownClock : skewedClock(ownClock, faults)
   const { runningClock, turns } = watchEventLoop(options, clock, ports)
-  const listeners = settings.isBroker ? await bindListeners(config, { clock, random, logger, turns }) : undefined
+  const budget = nodeBudget(config, runningClock)
+  const listeners = settings.isBroker
+    ? await bindListeners(config, { clock, random, logger, turns }, budget)
+    : undefined
   ports.push(() => listeners?.cut())
   const view = new LocalNodeView(options, clock)
   const peerDeps: PeerDeps = {
@@ -131,11 +135,11 @@ async function bindPorts(options: NodeOptions, shutdown: ShutdownStack, ports: S
   }
   const peers = await bindPeers(config, peerDeps, options.limits?.peers)
   ports.push(() => peers.stop())
-  view.add({ endpoints: listeners?.endpoints ?? [] })
-  const http = await bindHttp(config, view, { clock, random, logger })
+  view.add({ budget, endpoints: listeners?.endpoints ?? [] })
+  const http = await bindHttp(config, view, { clock, random, logger, budget })
   ports.push(() => http?.stop())
   await watchCertificates(config, view, shutdown, { clock, logger })
-  const registry = await bindHttp(config, view, { clock, random, logger }, 'samsa.schema.registry.listener')
+  const registry = await bindHttp(config, view, { clock, random, logger, budget }, 'samsa.schema.registry.listener')
   shutdown.push(() => registry?.stop())
   let hasFailed = false
   const fail = (error: Error): void => {
@@ -152,6 +156,7 @@ async function bindPorts(options: NodeOptions, shutdown: ShutdownStack, ports: S
     clock,
     runningClock,
     turns,
+    budget,
     random,
     incarnationId: random.uuid(),
     listeners,
@@ -248,8 +253,12 @@ async function openNodeStore(context: NodeContext): Promise<Store> {
     defersDrain: true,
     format: 3,
     ...context.limits?.store,
-    limits: { erasureMs: config['samsa.erasure.deadline.ms'], ...context.limits?.store?.limits },
-    tailCacheBytes: config['samsa.tail.cache.bytes'],
+    limits: {
+      erasureMs: config['samsa.erasure.deadline.ms'],
+      maxCopyBytes: context.budget.shares.drain,
+      ...context.limits?.store?.limits,
+    },
+    tailCacheBytes: context.budget.shares.tail_cache,
     allowsBlocking: config['samsa.blocking.writes.enable'],
     flushesBeforeAck: config['log.flush.before.ack'],
     ...(faults === undefined ? {} : { faults }),
@@ -331,13 +340,14 @@ function runningNode(context: NodeContext, { identity: { clusterId } }: NodeStor
   reportStoredConfigs(quorum.image, settings.nodeId, logger)
   reportOverriddenMinIsr(config, quorum.image, logger)
   const { client, ...fields } = node
-  logger.info({ ...fields, ...client }, 'node is ready')
+  logger.info({ ...fields, ...client, memoryBytes: context.budget.totalBytes }, 'node is ready')
   const kill = (): Promise<void> => {
     listeners?.cut()
     peers.cut()
     return shutdown.kill().then(() => ports.run())
   }
-  return { ...node, quorum, faults, stop: () => shutdown.run().then(() => ports.run()), kill }
+  const memoryBytes = context.budget.totalBytes
+  return { ...node, memoryBytes, quorum, faults, stop: () => shutdown.run().then(() => ports.run()), kill }
 }
 
 /** Returns the peer address as host:port, or an empty string without a peer listener. */

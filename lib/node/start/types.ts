@@ -79,6 +79,8 @@ export interface RunningNode {
   /** The address of the HTTP listener; undefined without one. */
   readonly http: { readonly host: string; readonly port: number } | undefined
   readonly dataDir: string
+  /** The node's memory budget. */
+  readonly memoryBytes: number
   readonly quorum: Pick<Quorum, 'image' | 'leader' | 'epoch' | 'subscribe'>
   /** Controls injected faults. It is undefined unless chaos.enabled is set. */
   readonly faults: FaultControl | undefined

@@ -22,6 +22,8 @@ export async function runCommandLine(words: readonly string[]): Promise<number> 
 }
 
 async function run(words: readonly string[]): Promise<number> {
+  // A caller that runs commands inside its own process must not be replaced.
+  if (isNodeStart(process.argv.slice(2))) (await import('./node/runtime-settings.ts')).restartWithNodeSettings()
   const [, , flag, config, background, votersFlag, initialVoters] = words
   // Fast path for the command line that "samsa up" uses: skipping Commander makes the node start faster.
   if (isNodeStart(words) && flag === '--config' && config !== undefined && background === '--background') {

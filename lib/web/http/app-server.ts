@@ -3,6 +3,9 @@ import { createServer, type Server } from 'node:http'
 import type { Socket } from 'node:net'
 import { getRequestListener, type HttpBindings } from '@hono/node-server'
 import type { Hono } from 'hono'
+import type { MemoryPool } from '../../io/memory-pool.ts'
+import { standaloneMemory } from './budget.ts'
+import type { HttpDeps } from './types.ts'
 
 /** Limits that protect the server from slow or oversized requests. */
 const defaultLimits = {
@@ -14,10 +17,11 @@ const defaultLimits = {
   maxHeaderSize: 16 * 1024,
 }
 
+const unreadTimeoutMs = 600_000
+
 /** The bindings that the app receives with each request. */
 export interface AppBindings extends HttpBindings {
-  /** The total size of the bodies of all requests in flight. */
-  readonly bodies: { bytes: number }
+  readonly memory: MemoryPool
   /** Marks the client as authorized, so that its connection is not evicted to make room for new ones. */
   readonly admit: () => void
 }
@@ -28,17 +32,24 @@ export class AppServer {
   readonly #admitted = new WeakMap<Socket, () => void>()
 
   /** With `requiresAuthentication`, the app calls `admit` after authentication. Otherwise every request is admitted. */
-  constructor(app: Pick<Hono, 'fetch'>, requiresAuthentication = false, limits: Partial<typeof defaultLimits> = {}) {
-    const bodies = { bytes: 0 }
+  constructor(
+    app: Pick<Hono, 'fetch'>,
+    deps: Pick<HttpDeps, 'clock' | 'memory'>,
+    requiresAuthentication = false,
+    limits: Partial<typeof defaultLimits> = {},
+  ) {
+    const { memory = standaloneMemory(deps.clock) } = deps
     const bindings = ({ incoming, outgoing }: HttpBindings): AppBindings => {
       const admit = (): void => this.#admitted.get(incoming.socket)?.()
       if (!requiresAuthentication) admit()
-      return { incoming, outgoing, bodies, admit }
+      return { incoming, outgoing, memory, admit }
     }
     const handle = getRequestListener((request, env) => app.fetch(request, bindings(env as HttpBindings)), {
       overrideGlobalObjects: false,
     })
     this.#server = createServer({ ...defaultLimits, ...limits }, (request, response) => {
+      // A stream may be idle for any time, but a client that stops reading must not keep its connection forever.
+      response.setTimeout(unreadTimeoutMs, () => response.writableLength > 0 && response.destroy())
       // The app reports and logs its own errors. An error gets here only if it could not send a response.
       Promise.resolve(handle(request, response)).catch(() => response.destroy())
     })

@@ -5,28 +5,32 @@ import { nearest } from '../../common/nearest.ts'
 import type { AppBindings } from './app-server.ts'
 import { describeJsonError } from '../../common/json-syntax.ts'
 import { HttpFailure } from './failure.ts'
+import { reserveUntilClosed, responseHolder } from './budget.ts'
 
 const maxBodyBytes = 16 * 1024 * 1024
-/** The limit for all request bodies in memory together, so that many concurrent requests cannot exhaust memory. */
-const maxAllBytes = 128 * 1024 * 1024
+/** A body reserves memory once this much of it has arrived. */
+const allowanceBytes = 16 * 1024
+/** A body is in memory as chunks, as one buffer, and as records. */
+const copies = 3
 
 /**
  * Reads the request body. It works for GET too, which the Fetch API does not allow but the REST Proxy API requires.
- * Throws HttpFailure if the body is too large or the server is overloaded.
+ * Throws HttpFailure if the body is too large.
  */
 export async function bodyBytes(context: Context): Promise<Buffer> {
-  const { incoming, outgoing, bodies } = context.env as AppBindings
+  const { incoming, outgoing, memory } = context.env as AppBindings
   const chunks: Buffer[] = []
   let size = 0
-  outgoing.once('close', () => (bodies.bytes -= size))
+  const response = responseHolder(outgoing)
+  const holder = { ...response, progress: () => (incoming.complete ? response.progress() : size) }
+  const expectedBytes = Math.min(maxBodyBytes, Number(incoming.headers['content-length'] ?? Infinity))
   try {
     for await (const chunk of incoming as AsyncIterable<Buffer>) {
       size += chunk.length
-      bodies.bytes += chunk.length
       if (size > maxBodyBytes)
         throw new HttpFailure(413, 'MESSAGE_TOO_LARGE', `The body is larger than ${maxBodyBytes} bytes.`)
-      if (bodies.bytes > maxAllBytes)
-        throw new HttpFailure(503, 'BROKER_NOT_AVAILABLE', 'The server is receiving too much data. Try again later.')
+      if (size > allowanceBytes && size - chunk.length <= allowanceBytes)
+        await reserveUntilClosed(memory, copies * expectedBytes, outgoing, holder)
       chunks.push(chunk)
     }
   } catch (error) {

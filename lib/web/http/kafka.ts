@@ -11,6 +11,9 @@ import type { Millis } from '../../common/ids.ts'
 import type { SchemaSource } from '../../schema/references.ts'
 import type { HttpOptions, HttpDeps } from './types.ts'
 import { webUiClientId } from '../../common/traffic.ts'
+import type { FetchGate } from '../../client/consumer/fetch-gate.ts'
+import type { MemoryPool } from '../../io/memory-pool.ts'
+import { standaloneMemory } from './budget.ts'
 
 /** The client id for everything but the web UI's own reads. */
 export const httpClientId = toolClientIds.http
@@ -32,6 +35,7 @@ const late = Symbol('late')
 export class Kafka {
   readonly #options: HttpOptions
   readonly deps: HttpDeps
+  readonly memory: MemoryPool
   #cluster: Cluster | undefined
   #reader: Cluster | undefined
   #producer: BatchingProducer | undefined
@@ -42,6 +46,7 @@ export class Kafka {
   constructor(options: HttpOptions, deps: HttpDeps) {
     this.#options = options
     this.deps = deps
+    this.memory = deps.memory ?? standaloneMemory(deps.clock)
   }
 
   /** The client that all requests share, except those that read records. */
@@ -55,7 +60,7 @@ export class Kafka {
    * Opens a dedicated client, which the caller must close. Consumers need one because brokers respond in order, so a
    * long poll would delay all other requests on a shared connection.
    */
-  connect(clientId: string = webUiClientId): Cluster {
+  connect(clientId: string = webUiClientId, fetchGate?: FetchGate): Cluster {
     return new Cluster(
       {
         bootstrap: this.#options.bootstrap(),
@@ -63,7 +68,7 @@ export class Kafka {
         connectTimeoutMs: timeoutMs,
         requestTimeoutMs: timeoutMs,
       },
-      this.deps,
+      { ...this.deps, fetchGate },
     )
   }
 

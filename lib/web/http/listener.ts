@@ -6,6 +6,7 @@ import { type AddressInfo, createServer, type Server, type Socket } from 'node:n
 import type { Address } from '../../common/address.ts'
 import type { Millis } from '../../common/ids.ts'
 import type { Logger } from '../../common/deps.ts'
+import type { SocketBudget } from '../../io/socket-budget.ts'
 
 const keepAliveMs: Millis = 60_000
 /** Connections beyond this limit are closed. */
@@ -30,6 +31,7 @@ export class HttpListener {
   readonly #load: () => Promise<ConnectionServer>
   readonly #logger: Logger
   readonly #secure: Secure
+  readonly #budget: SocketBudget | undefined
   readonly #sockets = new Set<Socket>()
   readonly #unadmitted = new Set<Socket>()
   readonly #port: Server
@@ -40,10 +42,12 @@ export class HttpListener {
     load: () => Promise<ConnectionServer>,
     logger: Logger,
     secure: Secure = (socket, ready) => ready(socket),
+    budget?: SocketBudget,
   ) {
     this.#load = load
     this.#logger = logger
     this.#secure = secure
+    this.#budget = budget
     this.#port = createServer({ pauseOnConnect: true, noDelay: true }, (socket) => void this.#accept(socket))
     this.#port.maxConnections = maxConnections
   }
@@ -72,14 +76,15 @@ export class HttpListener {
   }
 
   async #accept(socket: Socket): Promise<void> {
-    const [oldest] = this.#unadmitted.size >= maxUnadmitted ? this.#unadmitted : []
-    oldest?.destroy()
+    if (this.#unadmitted.size >= maxUnadmitted) this.#closeOldestUnadmitted()
+    while (this.#budget?.take('http_incoming') === false) {
+      if (this.#closeOldestUnadmitted()) continue
+      this.#logger.warn({ remote: socket.remoteAddress }, 'rejecting HTTP connections: too few file descriptors')
+      return void socket.destroy()
+    }
     this.#sockets.add(socket)
     this.#unadmitted.add(socket)
-    socket.once('close', () => {
-      this.#sockets.delete(socket)
-      this.#unadmitted.delete(socket)
-    })
+    socket.once('close', () => this.#forget(socket))
     // A stream may be idle for a long time, so use TCP keepalive to detect dead clients.
     socket.setKeepAlive(true, keepAliveMs)
     // Ignore errors from clients that disconnect early.
@@ -95,6 +100,17 @@ export class HttpListener {
       this.#logger.error({ err: error }, 'HTTP server could not start')
       socket.destroy()
     }
+  }
+
+  #closeOldestUnadmitted(): boolean {
+    const [oldest] = this.#unadmitted
+    if (oldest !== undefined) this.#forget(oldest.destroy())
+    return oldest !== undefined
+  }
+
+  #forget(socket: Socket): void {
+    if (this.#sockets.delete(socket)) this.#budget?.release('http_incoming')
+    this.#unadmitted.delete(socket)
   }
 
   /** Loads the server. After a failure, such as too many open files, the next connection retries. */

@@ -12,6 +12,7 @@ import { pageRoutes } from './page-files.ts'
 import { type AppBindings, AppServer } from './app-server.ts'
 import type { HttpOptions, HttpDeps } from './types.ts'
 import { Sessions } from './sessions.ts'
+import { standaloneMemory } from './budget.ts'
 
 /** The HTTP server. The caller must close it. */
 export class HttpServer {
@@ -19,7 +20,8 @@ export class HttpServer {
   /** The single shared API, or one API per user if authentication is enabled. */
   readonly #apis: Api | Sessions
 
-  constructor(options: HttpOptions, deps: HttpDeps, limits?: ConstructorParameters<typeof AppServer>[2]) {
+  constructor(options: HttpOptions, given: HttpDeps, limits?: ConstructorParameters<typeof AppServer>[3]) {
+    const deps = { ...given, memory: given.memory ?? standaloneMemory(given.clock) }
     const token = deps.random.uuid()
     const { logIn, node } = options
     const apis = logIn === undefined ? new Api(options, deps, token) : new Sessions(options, deps, logIn, token)
@@ -40,7 +42,7 @@ export class HttpServer {
     if (options.isRegistryOnly !== true) app.route('/', pageRoutes(options))
     app.route('/', healthRoutes(unreadyReason, node))
     app.all('*', async (context) => (await apiFor(context)).fetch(context.req.raw, context.env))
-    this.#server = new AppServer(app, true, limits)
+    this.#server = new AppServer(app, deps, true, limits)
   }
 
   accept(socket: Socket, admitted: () => void): void {

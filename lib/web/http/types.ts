@@ -6,6 +6,7 @@ import type { NodeId, Timestamp } from '../../common/ids.ts'
 import type { Logger } from '../../common/deps.ts'
 import type { StopVerdict } from '../../common/stop-safety.ts'
 import type { MetricFamily } from '../../common/metric-families.ts'
+import type { MemoryPool } from '../../io/memory-pool.ts'
 
 /** The server's options, which are fixed at startup. */
 export interface HttpOptions {
@@ -41,6 +42,10 @@ export interface AuthenticatedUser {
 /** Dependencies of the HTTP server. */
 export interface HttpDeps extends ClientDeps {
   readonly logger: Logger
+  /** The memory for request bodies and records. By default, the server has a pool of its own. */
+  readonly memory?: MemoryPool | undefined
+  /** The number of record streams that the node's file descriptors still allow. By default, there is no limit. */
+  readonly streamSlots?: { free: number } | undefined
 }
 
 /** A topic whose partitions name the replicas that a reassignment is adding, if those are known. */

@@ -2,7 +2,7 @@
 import { deepStrictEqual } from 'node:assert'
 import t from 'tap'
 import { emptyImage } from '../../../lib/node/metadata/image.ts'
-import { EntryCache } from '../../../lib/node/quorum/entry-cache.ts'
+import { EntryCache, entryOverheadBytes } from '../../../lib/node/quorum/entry-cache.ts'
 import { readHistory } from '../../../lib/node/quorum/history.ts'
 import { LogLineage } from '../../../lib/node/quorum/lineage.ts'
 import { LogWriter } from '../../../lib/node/quorum/log-writer.ts'
@@ -87,12 +87,12 @@ t.test('the cache evicts its oldest entries down to its limit, except those that
     beyondLogEnd: { limit: 0, durableEndOffset: 0, endOffset: 2, kept: '0/2 1/2' },
   }
   await checkCases(t, cases, ({ limit, durableEndOffset = 3, endOffset = 3, kept }) => {
-    const cache = new EntryCache(limit)
+    const cache = new EntryCache(limit * (1 + entryOverheadBytes))
     for (const entry of [...entries, ...entries]) cache.put(entry.offset, entry)
     cache.trim({ durableEndOffset, endOffset, epochAt: () => 2 })
     const cached = entries.filter(({ offset, epoch }) => cache.get(offset, epoch))
     deepStrictEqual(cached.map(({ offset, epoch }) => `${offset}/${epoch}`).join(' '), kept)
-    deepStrictEqual(cache.bytes, cached.length)
+    deepStrictEqual(cache.bytes, cached.length * (1 + entryOverheadBytes))
   })
 })
 

@@ -24,6 +24,8 @@ import { cleaningSizes } from '../../../common/sizes.ts'
 export interface CleaningTarget {
   readonly log: PartitionLog
   readonly config: LogConfig
+  /** See `CleaningRules.markerRetentionMs`. */
+  readonly markerRetentionMs?: number | undefined
   /** Runs the codecs of large batches outside the event loop. */
   readonly codecs: CodecQueue
   /** Whether the log is still open, and was not truncated since the round began. */
@@ -214,6 +216,7 @@ export class CleaningRound {
       mapEnd,
       now: this.#now,
       deleteRetentionMs: config.deleteRetentionMs,
+      markerRetentionMs: this.#target.markerRetentionMs,
       mayDropTombstones: isFullyReplicated(),
       keepsEmpty: (batch) => recordBatch.nextOffset(batch) === this.#plan.to || this.#isLastOfProducer(batch),
       isAborted: (batch) => this.#aborted.has(batch),

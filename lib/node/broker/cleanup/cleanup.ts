@@ -14,6 +14,8 @@ export interface CleanupOptions {
   readonly compacts: boolean
   readonly cleanerSettings: () => CleanerSettings
   readonly random: Random
+  /** Receives the function that reports the memory of compaction. */
+  readonly memory?: { usedBytes: () => number }
 }
 
 /** Dependencies of retention and compaction. */
@@ -31,6 +33,7 @@ export function startCleanup(options: CleanupOptions, deps: CleanupDeps): { clos
   const cleaner = options.compacts
     ? new Cleaner({ ...deps, random: options.random, settings: options.cleanerSettings })
     : undefined
+  if (options.memory !== undefined) options.memory.usedBytes = () => cleaner?.mapBytes ?? 0
   return {
     close: async () => {
       await Promise.all([retention.close(), cleaner?.close()])

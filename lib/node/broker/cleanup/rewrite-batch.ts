@@ -24,6 +24,8 @@ export interface CleaningRules {
   readonly now: Timestamp
   /** `delete.retention.ms`: how long tombstones are retained after the first round that processed them. */
   readonly deleteRetentionMs: Millis
+  /** An upper limit on that time for transaction markers. */
+  readonly markerRetentionMs?: Millis | undefined
   /**
    * Whether all replicas have everything below `mapEnd`. A replica that missed a tombstone would keep the old value
    * forever.
@@ -132,7 +134,7 @@ function* cleanMarker(batch: Buffer, rules: CleaningRules): Cleaning<Buffer | un
     return rules.keepsEmpty(batch) ? recordBatch.withoutRecords(batch) : undefined
   }
   const section = yield { batch, maxBytes: rules.maxSectionBytes }
-  const horizon = rules.now + rules.deleteRetentionMs
+  const horizon = rules.now + Math.min(rules.deleteRetentionMs, rules.markerRetentionMs ?? Infinity)
   const records = yield* rebase(batch, section, [0, section.length], horizon)
   return yield* rebuild(batch, records, recordBatch.recordCount(batch), recordBatch.maxTimestamp(batch), horizon)
 }

@@ -22,7 +22,7 @@ export const specialTimestamps = {
 } as const
 
 /** The size of each read during a batch-by-batch search. */
-const searchBytes = 1024 * 1024
+export const searchBytes = 1024 * 1024
 
 /** Dependencies of an offset lookup. */
 export interface LookupDeps {

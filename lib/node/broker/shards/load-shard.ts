@@ -18,7 +18,7 @@ export interface Load {
   readonly generation: number
 }
 
-const readBytes = 1024 * 1024
+const readBytes = 256 * 1024
 const kind = 'loading a coordinator'
 
 /**
@@ -40,6 +40,7 @@ export async function loadShard<T extends ShardTypes>(
     for (const batch of slice.batches) {
       if (isControl(batch)) replayMarker(batch, shard)
       else await replayBatch(batch, from, shard, format, turns, load)
+      if (!turns.mayRun(kind)) await turns.next(kind)
       if (load.cancelled) return
     }
     // Compaction may have removed the last records below `endOffset`.

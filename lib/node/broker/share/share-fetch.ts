@@ -114,10 +114,16 @@ class ShareFetch implements Waiter {
     this.#completion.resolve(this.#results)
   }
 
-  /** Runs synchronously unless it has to read from the disk or count bytes for `minBytes`. */
+  /** Runs synchronously unless it has to wait for memory, read from the disk or count bytes for `minBytes`. */
   async #attempt(): Promise<void> {
     const isLast = this.#isExpired
     const shares = this.#partitions.flatMap((partition) => this.#shareOf(partition) ?? [])
+    const { memory, maxBytes, maxRecords } = this.#limits
+    if (memory !== undefined && maxRecords > 0 && maxBytes > 0 && shares.some((share) => share.hasAvailableRecords())) {
+      const batchBytes = shares.reduce((max, { partition }) => Math.max(max, partition.config.maxMessageBytes), 0)
+      const granted = memory.reserve(maxBytes, batchBytes)
+      this.#remainingBytes = typeof granted === 'number' ? granted : await granted
+    }
     const mayAcquire = isLast || this.#limits.minBytes <= 1 || (await this.#hasMinBytes(shares))
     for (const share of mayAcquire ? shares : []) {
       if (this.#remainingRecords <= 0 || this.#remainingBytes <= 0 || this.#hasEnded()) break
@@ -128,6 +134,7 @@ class ShareFetch implements Waiter {
     if (this.#hasEnded()) return
     const mustBeAlone = this.#limits.concurrency === 'shared' && shares.some(({ hasSuspect }) => hasSuspect)
     if (isLast || mustBeAlone || this.#results.length > 0) return this.#end()
+    memory?.release()
     const hasChanged = this.#phase === 'again'
     this.#phase = 'waiting'
     if (hasChanged) this.retry()
@@ -149,7 +156,7 @@ class ShareFetch implements Waiter {
   }
 
   async #hasMinBytes(shares: readonly SharePartition[]): Promise<boolean> {
-    let missingBytes = Math.min(this.#limits.minBytes, this.#limits.maxBytes)
+    let missingBytes = Math.min(this.#limits.minBytes, this.#remainingBytes)
     for (const share of shares) {
       const read = await this.#read(share, Infinity, missingBytes)
       missingBytes -= read?.sizeBytes ?? 0

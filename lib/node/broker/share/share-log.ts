@@ -25,6 +25,8 @@ export interface ShareRead {
 }
 
 const minReadBytes = 16 * 1024
+/** The approximate limit for the batches of a read, each of which costs heap objects. */
+const maxReadBatches = 4096
 /** Batches below this size are sent whole, because copying a part of them would save little. */
 const minTrimmedBytes = 4096
 
@@ -36,6 +38,7 @@ export class ShareLog {
    * read a whole megabyte.
    */
   #bytesPerOffset = Infinity
+  #bytesPerBatch = 256
 
   constructor(partition: Partition) {
     this.#partition = partition
@@ -51,7 +54,11 @@ export class ShareLog {
     const { log } = this.#partition
     const endOffset = this.endOffset(settings)
     const expectedBytes = Math.max(minReadBytes, Math.ceil(1.5 * offsets * this.#bytesPerOffset))
-    const limits = { maxBytes: Math.min(maxBytes, expectedBytes), endOffset, atLeastOne: true }
+    const limits = {
+      maxBytes: Math.min(maxBytes, expectedBytes, Math.ceil(maxReadBatches * this.#bytesPerBatch)),
+      endOffset,
+      atLeastOne: true,
+    }
     const describe = (slice: LogSlice): ShareRead => this.#describe(slice, from, endOffset, settings)
     const cached = readCached(log, from, limits)
     return cached === undefined ? log.read(from, limits).then(describe) : describe(cached)
@@ -69,6 +76,7 @@ export class ShareLog {
       bytes,
     }))
     if (batches[0] !== undefined) this.#bytesPerOffset = sizeBytes / (nextOffset - batches[0].firstOffset)
+    if (batches.length > 0) this.#bytesPerBatch = sizeBytes / batches.length
     return { from, batches, sizeBytes, hasMore: nextOffset < endOffset && batches.length > 0 }
   }
 }

@@ -195,6 +195,10 @@ export class SharePartition {
     this.#waiters.delete(waiter)
   }
 
+  hasAvailableRecords(): boolean {
+    return this.#fetchOffset(this.#settings) !== undefined
+  }
+
   /** Reads the records that a fetch may acquire, or returns undefined if there are none. Fails with a StorageError. */
   read(maxRecords: number, maxBytes: number): ShareRead | Promise<ShareRead> | undefined {
     const settings = this.#settings

@@ -12,6 +12,7 @@ import type { AcquiredRange, DeliveryRules } from '../../coordinator/share/deliv
 import type { Acknowledgement, Refusal } from '../../coordinator/share/delivery/delivery-state.ts'
 import type { StateRequest, StateResponse } from '../../coordinator/share/state/requests.ts'
 import type { ShareState } from '../../coordinator/share/state/share-state.ts'
+import type { ReadMemory } from '../types.ts'
 
 /** The topic that stores the progress of share groups. */
 export const shareStateTopic = '__share_group_state'
@@ -50,6 +51,7 @@ export interface FetchLimits {
   /** True in the record-limit mode, in which `maxRecords` is not rounded up to the end of a batch. */
   readonly isExact: boolean
   readonly concurrency: keyof typeof fetchConcurrency
+  readonly memory?: ReadMemory | undefined
 }
 
 /** A ShareFetch request. */

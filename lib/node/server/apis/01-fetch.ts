@@ -88,6 +88,7 @@ export function fetchApi(services: Services): ApiHandler {
           fromFollower: context.apiVersion >= firstVersionFromFollowers,
           clientId: context.clientId,
           partitions: plan.partitions,
+          memory: context.memory,
         },
         context.signal,
       )

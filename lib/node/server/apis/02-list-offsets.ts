@@ -18,6 +18,7 @@ import { listOffsets } from '../../../protocol/schemas/02-list-offsets.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
 import { findPartition, findTopic } from './shared/topics.ts'
 import { respondInSlices } from './shared/in-slices.ts'
+import { searchBytes, specialTimestamps } from '../../broker/fetch/offsets.ts'
 
 /** The first version that supports each special timestamp, indexed by the negated timestamp. */
 const sinceVersion: readonly number[] = [0, 1, 1, 7, 8, 9, 11]
@@ -31,6 +32,10 @@ const debuggingReplicaId = -2
 /** First version with OFFSET_NOT_AVAILABLE. */
 const firstVersionWithOffsetNotAvailable = 5
 
+function readsRecords({ timestamp }: { readonly timestamp: number }): boolean {
+  return timestamp !== specialTimestamps.earliest && timestamp !== specialTimestamps.latest
+}
+
 export function listOffsetsApi({ broker, quorum, turns }: Services): ApiHandler {
   return defineApi({
     schema: listOffsets,
@@ -38,6 +43,8 @@ export function listOffsetsApi({ broker, quorum, turns }: Services): ApiHandler 
       const isolation = isolationLevels[request.isolationLevel]
       if (isolation === undefined) throw new ApiError('UNKNOWN_SERVER_ERROR')
       const fromFollower = request.replicaId === debuggingReplicaId
+      if (request.topics.some(({ partitions }) => partitions.some(readsRecords)))
+        await context.memory?.reserve(searchBytes)
       const responses = await respondInSlices(turns, listOffsets, request.topics, ({ name, partitions }) => {
         const topic = findTopic(quorum.image, { name, topicId: '' }, false, context, 'describe')
         const repeated = repeatedIn(partitions.map(({ partitionIndex }) => partitionIndex))

@@ -15,7 +15,8 @@ export function dumpLogApi({ broker, quorum }: Services): ApiHandler {
       const topic = findTopic(quorum.image, { name, topicId: '' }, false, context, 'read')
       const lookup = findPartition(topic, partition)
       if (topic.found === undefined || lookup.found === undefined) return failure(lookup.error, null)
-      const bytes = Math.min(Math.max(1, maxBytes), maxResponseBytes)
+      const room = (await context.memory?.reserve(maxResponseBytes)) ?? maxResponseBytes
+      const bytes = Math.min(Math.max(1, maxBytes), room)
       const read = await broker.inspection.read({ topicId: topic.found.topicId, partition }, fromOffset, bytes)
       if ('error' in read) return failure(read.error, read.message)
       const { batches, segments, ...logState } = read

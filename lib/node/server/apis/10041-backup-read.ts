@@ -17,7 +17,7 @@ export function backupReadApi({ broker, turns }: Services): ApiHandler {
       const cut = broker.backups.cutOf(context.signal)
       const partitions: ResponseInput<typeof backupRead>['partitions'][number][] = []
       const held: (readonly Buffer[])[] = []
-      let room = maxResponseBytes
+      let room = (await context.memory?.reserve(maxResponseBytes)) ?? maxResponseBytes
       for (const position of request.partitions.slice(0, maxPartitions)) {
         if (!turns.mayRun(backupRead.name)) await turns.next(backupRead.name)
         try {

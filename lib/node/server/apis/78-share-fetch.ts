@@ -43,6 +43,7 @@ export function shareFetchApi(services: Services): ApiHandler {
           minBytes: request.minBytes,
           maxBytes: Math.min(request.maxBytes, brokerMaxBytes, context.usage?.fetchBytes ?? Infinity),
           maxRecords: request.maxRecords,
+          memory: context.memory,
           isExact: request.shareAcquireMode === acquireModes.recordLimit,
           concurrency:
             (['shared', 'alone'] as const).find((name) => fetchConcurrency[name] === request.concurrency) ?? 'unknown',

@@ -6,6 +6,7 @@
 import type { Socket } from 'node:net'
 import type { Millis } from '../../../common/ids.ts'
 import type { Clock, Logger } from '../../../common/deps.ts'
+import type { SocketBudget } from '../../../io/socket-budget.ts'
 
 /** The configured limits. */
 export interface QuotaLimits {
@@ -34,8 +35,7 @@ const maxWaitingBytes = 16 * 1024
 
 /** Admits connections while slots are free. No connection is admitted before the first call to `apply`. */
 export class ConnectionQuotas {
-  /** Limit on all sockets, including waiting ones, which leaves enough file descriptors for the node's own files. */
-  readonly #maxSockets: number
+  readonly #sockets: SocketBudget
   readonly #clock: Clock
   readonly #logger: Logger
   #limits: QuotaLimits | undefined
@@ -50,8 +50,9 @@ export class ConnectionQuotas {
   /** The number of throttled connections that are waiting to be closed. */
   #paused = 0
 
-  constructor(maxSockets: number, { clock, logger }: { readonly clock: Clock; readonly logger: Logger }) {
-    this.#maxSockets = maxSockets
+  constructor(sockets: SocketBudget, { clock, logger }: { readonly clock: Clock; readonly logger: Logger }) {
+    this.#sockets = sockets
+    sockets.kafka = () => this.#paused + this.#waiting.size + this.#served.size
     this.#clock = clock
     this.#logger = logger
   }
@@ -86,7 +87,7 @@ export class ConnectionQuotas {
   /** Calls `serve` once a slot is free, or closes the connection. */
   admit(socket: Socket, serve: () => AdmittedConnection): void {
     const pauseMs = this.#pauseMsOf(plainAddress(socket.remoteAddress ?? '?'))
-    if (this.#paused + this.#waiting.size + this.#served.size >= this.#maxSockets && !this.#closeLongestIdle()) {
+    if (this.#sockets.isFull && !this.#closeLongestIdle()) {
       this.#reject(socket, 'rejecting connections: too few file descriptors')
     } else if (pauseMs > 0) {
       this.#closeAfter(socket, pauseMs)

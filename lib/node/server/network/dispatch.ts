@@ -107,7 +107,7 @@ export class Dispatcher {
   traitsOf(frame: Buffer): RequestTraits | undefined {
     if (frame.length < 2) return undefined
     const handler = this.#handlers.get(((frame[0] as number) << 8) | (frame[1] as number))
-    // The memory of a delayed request is not released soon, and the request that heals the fault must not wait for it.
+    // The memory of a delayed request is not released soon, so other clients must not wait for it.
     return this.filter === undefined || handler === undefined ? handler : { ...handler, waits: true }
   }
 
@@ -135,7 +135,7 @@ export class Dispatcher {
     if (scope !== undefined && !isRequestWithin(scope, handler.schema.name, apiVersion, request)) return 'close'
     const usage =
       this.#throttling?.isActive === true ? this.#throttling.begin(connection.principal, clientId ?? '') : undefined
-    const { principal, host, listener, remote, signal, releaseWhenSent } = connection
+    const { principal, host, listener, remote, signal, memory, releaseWhenSent } = connection
     const authorizer = this.#authorizer
     // The fields are listed explicitly, because a spread followed by other fields takes V8 several microseconds.
     const context = {
@@ -144,6 +144,7 @@ export class Dispatcher {
       listener,
       remote,
       signal,
+      memory,
       releaseWhenSent,
       apiVersion,
       clientId,

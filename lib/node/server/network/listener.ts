@@ -3,6 +3,7 @@ import { type AddressInfo, createServer, type Server, type Socket } from 'node:n
 import { assert } from '../../../common/assert.ts'
 import type { Millis } from '../../../common/ids.ts'
 import type { Clock, Logger, Timer } from '../../../common/deps.ts'
+import type { MemoryPool } from '../../../io/memory-pool.ts'
 import type { Turns } from '../../../io/turns.ts'
 import { TlsAcceptor, type TlsOptions } from '../../tls/acceptor.ts'
 import { BadFrames } from './bad-frames.ts'
@@ -16,6 +17,8 @@ import { isApiWithin, type Scope } from './request-scope.ts'
 import { TlsConnectionSlot } from './tls-connection-slot.ts'
 
 const anonymous = 'User:ANONYMOUS'
+/** The idle time after which TCP keepalive probes detect a client whose machine has disappeared. */
+const keepAliveMs: Millis = 60_000
 
 /** The address and limits of a listener. */
 export interface ListenerOptions {
@@ -37,8 +40,9 @@ export interface ListenerOptions {
 
 /** Dependencies of a listener. */
 export interface ListenerDeps {
-  /** Shared by all listeners of a node, as is `quotas`. */
+  /** Shared by all listeners of a node, as are `responseMemory` and `quotas`. */
   readonly memory: RequestMemory
+  readonly responseMemory: MemoryPool
   readonly quotas: ConnectionQuotas
   readonly unauthenticated: UnauthenticatedConnections
   readonly turns: Turns
@@ -64,9 +68,8 @@ export class Listener {
     this.#options = options
     this.#deps = deps
     // Clients that close their sending side still get their responses.
-    this.#server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) =>
-      this.#runGuarded(socket, () => this.#accept(socket)),
-    )
+    const tcp = { allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveMs }
+    this.#server = createServer(tcp, (socket) => this.#runGuarded(socket, () => this.#accept(socket)))
     this.#tls = options.tls && new TlsAcceptor({ ...options.tls, requiresSasl: options.requiresSasl === true }, deps)
   }
 

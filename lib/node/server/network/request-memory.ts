@@ -1,104 +1,121 @@
 /**
- * Limits the memory of all requests that a node has received but not yet responded to. Connections stop reading at the
- * limit. If no request is being processed, no memory would be released soon, so one connection may exceed the limit to
- * complete its current frame (as in KIP-72).
+ * Limits the memory of the requests that a node has received but not yet responded to. A large request reserves its
+ * whole size before it is read, so it never depends on another connection to complete. Small requests, such as
+ * heartbeats, never wait for memory.
  */
+import { heldBytesOf } from '../../../common/buffer-pool.ts'
+import { FrameSplitter } from '../../../common/frame-splitter.ts'
+import { MemoryAccount, type MemoryHolder, MemoryPool } from '../../../io/memory-pool.ts'
 
-/** A connection that reads frames. */
-export interface FrameReader {
-  /** The memory that an incomplete frame holds. */
-  readonly partialBytes: number
-  resumeReading(): void
+/** A connection may hold this much in complete requests, and in an incomplete one, without using the pool. */
+const allowanceBytes = 16 << 10
+/** The fraction of the pool that requests may reserve before their clients have sent `allowanceBytes` of them. */
+const preallocationShare = 0.25
+/** One connection for each this many bytes of the pool may use long reads, whose data arrives unreserved. */
+const bytesPerLongReader = 4 << 20
+
+/** The pool for the requests of all connections. */
+export class RequestMemory extends MemoryPool {
+  /** The memory that requests have allocated, including the allowances of the connections. */
+  heldBytes = 0
+  longReaders = 0
 }
 
-/** The fraction of the limit up to which buffers may be allocated for bytes that have not arrived yet. */
-const preallocationShare = 0.25
+/** Splits the input of one connection into requests, and accounts for their memory. */
+export class RequestReader {
+  readonly splitter: FrameSplitter
+  /** The memory of the complete requests. */
+  heldBytes = 0
+  receivedBytes = 0
+  readonly #pool: RequestMemory
+  readonly #account: MemoryAccount
+  readonly #take: (frame: Buffer) => void
+  readonly #resume: () => void
+  /** The reservation for the incomplete request. */
+  #reservedBytes = 0
+  /** This connection's part of the pool's `heldBytes`. */
+  #reportedBytes = 0
 
-/** Tracks the memory that a node's requests use, in bytes. */
-export class RequestMemory {
-  readonly #limit: number
-  #held = 0
-  /** The number of complete requests without a response, excluding parked ones. */
-  #processing = 0
-  readonly #blocked = new Set<FrameReader>()
-  #exempt: FrameReader | undefined
-
-  constructor(limitBytes: number) {
-    this.#limit = limitBytes
+  /** `take` receives each request, which must later be passed to `finish`. `resume` is called after a wait. */
+  constructor(
+    pool: RequestMemory,
+    maxFrameBytes: number,
+    holder: MemoryHolder,
+    take: (frame: Buffer) => void,
+    resume: () => void,
+  ) {
+    this.#pool = pool
+    this.#account = new MemoryAccount(holder)
+    this.#take = take
+    this.#resume = resume
+    this.splitter = new FrameSplitter(maxFrameBytes, this.#tryReserve.bind(this))
+    this.splitter.mayReadLong = false
   }
 
-  /** Bytes held by requests. */
-  get heldBytes(): number {
-    return this.#held
-  }
-
-  /**
-   * Whether a frame may get its buffer in advance, which saves copying. Clients that stall in the middle of their
-   * requests could otherwise use up the limit with a few bytes each, and block all other clients.
-   */
-  mayPreallocate(bytes: number): boolean {
-    return this.#held + bytes <= this.#limit * preallocationShare
-  }
-
-  /** Counts the growth of an incomplete frame. */
-  hold(bytes: number): void {
-    this.#held += bytes
-  }
-
-  /**
-   * Marks a request as being processed, until `finish`. Called when its frame is complete or it is no longer parked.
-   * `bytes` is the memory of the request that is not counted yet.
-   */
-  begin(bytes = 0): void {
-    this.#held += bytes
-    this.#processing++
-  }
-
-  /**
-   * Parks a request that waits for other clients, until `begin`. Its bytes still count, but will not be released soon.
-   */
-  park(): void {
-    this.#processing--
-    this.#resumeReaders()
-  }
-
-  /** Releases the bytes of a completed request. */
-  finish(bytes: number): void {
-    this.#processing--
-    this.#held -= bytes
-    if (this.#blocked.size > 0) this.#resumeReaders()
-  }
-
-  /** Whether `reader` may continue reading; if not, its `resumeReading` is called later. */
-  admits(reader: FrameReader): boolean {
-    if (this.#held <= this.#limit || this.#exempt === reader) return true
-    this.#blocked.add(reader)
-    this.#resumeReaders()
-    return !this.#blocked.has(reader)
-  }
-
-  /** Releases the `bytes` of a closed connection's incomplete frame. */
-  forget(reader: FrameReader, bytes: number): void {
-    this.#held -= bytes
-    this.#blocked.delete(reader)
-    if (this.#exempt === reader) this.#exempt = undefined
-    this.#resumeReaders()
-  }
-
-  #resumeReaders(): void {
-    if (this.#blocked.size === 0) return
-    if (this.#held <= this.#limit) {
-      this.#exempt = undefined
-      const resumed = [...this.#blocked]
-      this.#blocked.clear()
-      for (const reader of resumed) reader.resumeReading()
-      return
+  /** Handles a read. Throws BadFrameError. */
+  receive(chunk: Buffer, length: number): void {
+    this.receivedBytes += length
+    try {
+      this.splitter.split(chunk, this.#complete, length)
+    } finally {
+      this.#update()
     }
-    if (this.#processing > 0 || (this.#exempt !== undefined && this.#exempt.partialBytes > 0)) return
-    const [next] = this.#blocked
-    if (next === undefined) return
-    this.#blocked.delete(next)
-    this.#exempt = next
-    next.resumeReading()
+    const { splitter } = this
+    const pool = this.#pool
+    if (splitter.mayReadLong) pool.longReaders--
+    splitter.mayReadLong = splitter.wasLarge && pool.hasRoom && pool.longReaders * bytesPerLongReader < pool.limitBytes
+    if (splitter.mayReadLong) pool.longReaders++
+  }
+
+  /** Whether the connection may read. If not, it must ask again after `finish` or `resume`. */
+  mayRead(): boolean {
+    if (this.#reservedBytes > 0) return true
+    const { expectedBytes, pendingBytes } = this.splitter
+    if (pendingBytes < allowanceBytes) return this.heldBytes <= allowanceBytes || this.#pool.hasRoom
+    if (this.#tryReserve(expectedBytes, pendingBytes)) return true
+    this.#pool.wait(this.#account, () => {
+      this.#reservedBytes = this.splitter.expectedBytes
+      this.#update()
+      this.#resume()
+    })
+    return false
+  }
+
+  /** Releases the memory of a request. */
+  finish(frame: Buffer): void {
+    this.heldBytes -= heldBytesOf(frame)
+    this.#update()
+  }
+
+  /** Releases the incomplete request of a closed connection. */
+  close(): void {
+    if (this.splitter.mayReadLong) this.#pool.longReaders--
+    this.splitter.close()
+    this.#pool.cancel(this.#account)
+    this.#reservedBytes = 0
+    this.#update()
+  }
+
+  #tryReserve(frameBytes: number, arrivedBytes: number): boolean {
+    if (this.#reservedBytes > 0 || frameBytes <= allowanceBytes) return true
+    const { hasRoom, usedBytes, limitBytes } = this.#pool
+    if (!hasRoom || (arrivedBytes < allowanceBytes && usedBytes + frameBytes > limitBytes * preallocationShare))
+      return false
+    this.#reservedBytes = frameBytes
+    this.#update()
+    return true
+  }
+
+  readonly #complete = (frame: Buffer): void => {
+    this.heldBytes += heldBytesOf(frame)
+    this.#reservedBytes = 0
+    this.#take(frame)
+  }
+
+  #update(): void {
+    const allocatedBytes = this.heldBytes + this.splitter.heldBytes
+    this.#pool.heldBytes += allocatedBytes - this.#reportedBytes
+    this.#reportedBytes = allocatedBytes
+    this.#pool.set(this.#account, this.#reservedBytes + (this.heldBytes > allowanceBytes ? this.heldBytes : 0))
   }
 }

@@ -17,18 +17,16 @@ import type { Dispatcher } from '../../server/network/dispatch.ts'
 import { Listener, type ListenerOptions } from '../../server/network/listener.ts'
 import { credentialsIn } from '../../server/security/sasl/credentials.ts'
 import { UnauthenticatedConnections } from '../../server/network/unauthenticated-connections.ts'
-import { RequestMemory } from '../../server/network/request-memory.ts'
 import type { Scope } from '../../server/network/request-scope.ts'
 import type { Throttling } from '../../server/throttling/throttling.ts'
 import { bindHost, bindProblem, clientListeners, endpointFor } from './addresses.ts'
 import { type ListenerSecurityDeps, loginOptions, tlsOptions } from '../security/listener-security.ts'
-import { openFilesLimit } from '../../../platform/process-table.ts'
+import type { NodeBudget } from '../budget.ts'
 
 /** All client listeners of a node, bound to their ports. */
 export interface ClientListeners {
   /** The endpoints that are advertised to clients, in the order of `listeners`. */
   readonly endpoints: readonly Endpoint[]
-  readonly requestMemory: Pick<RequestMemory, 'heldBytes'>
   /** Serves early and new connections, within the limits that the config and the metadata currently set. */
   serve(dispatcher: Dispatcher, nodeId: NodeId, quorum: NodeQuorum, throttling: Throttling): void
   /** See `Listener.disconnectOutside`. */
@@ -42,9 +40,9 @@ export interface ClientListeners {
 export async function bindListeners(
   config: BrokerConfig,
   { clock, random, logger, turns }: ListenerSecurityDeps & { readonly turns: Turns },
+  { pools, sockets }: NodeBudget,
 ): Promise<ClientListeners> {
-  const memory = new RequestMemory(requestBytes(config))
-  const quotas = new ConnectionQuotas(maxClientSockets(openFilesLimit()), { clock, logger })
+  const quotas = new ConnectionQuotas(sockets, { clock, logger })
   const unauthenticated = new UnauthenticatedConnections(
     config['samsa.login.max.connections'],
     config['samsa.login.timeout.ms'],
@@ -63,7 +61,8 @@ export async function bindListeners(
   }
   for (const address of clientListeners(addresses)) {
     const listener = new Listener(listenerOptions(config, address, { clock, random, logger }), {
-      memory,
+      memory: pools.requests,
+      responseMemory: pools.responses,
       quotas,
       unauthenticated,
       turns,
@@ -80,7 +79,6 @@ export async function bindListeners(
   }
   return {
     endpoints,
-    requestMemory: memory,
     serve: (dispatcher, nodeId, quorum, throttling) => {
       quotas.throttleBy((ip) => throttling.connectionPauseMs(ip))
       const findCredential = credentialsIn(() => quorum.image.security)
@@ -129,12 +127,6 @@ function listenerOptions(
   }
 }
 
-/** Returns the memory limit for queued requests. The default is slightly more than the largest allowed request. */
-function requestBytes(config: BrokerConfig): number {
-  const configured = config['queued.max.request.bytes']
-  return configured > 0 ? configured : config['socket.request.max.bytes'] * 1.25
-}
-
 /**
  * Builds the connection limits. Host names are resolved in the background. Until a name is resolved, or if that fails,
  * the general limit applies.
@@ -165,15 +157,4 @@ function quotaLimits(config: BrokerConfig, logger: Logger): QuotaLimits {
     maxPerIpOverrides: overrides,
     maxCreationRate: config['max.connection.creation.rate'],
   }
-}
-
-/**
- * The file descriptors reserved for the node itself: up to 74 for the index, about 65 each for the journal and the
- * segment files, and the peer connections.
- */
-const ownFiles = 256
-
-/** Returns the maximum number of client connections, given the process's open file `limit`. */
-export function maxClientSockets(limit: number): number {
-  return Math.max(limit - ownFiles, Math.floor(limit / 4))
 }

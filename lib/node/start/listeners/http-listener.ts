@@ -8,6 +8,10 @@ import { TlsAcceptor } from '../../tls/acceptor.ts'
 import { bindHost, bindProblem, endpointFor } from './addresses.ts'
 import { serverTls } from '../security/listener-security.ts'
 import type { LocalNodeView } from '../local-node.ts'
+import type { NodeBudget } from '../budget.ts'
+
+/** A record stream connects to several brokers, and must leave sockets for other HTTP requests and Kafka clients. */
+const socketsPerStream = 24
 
 /** A bound listener and its address. */
 export interface BoundHttp {
@@ -22,7 +26,10 @@ export interface BoundHttp {
 export async function bindHttp(
   config: BrokerConfig,
   view: LocalNodeView,
-  deps: { readonly clock: Clock; readonly random: Random; readonly logger: Logger },
+  {
+    budget,
+    ...deps
+  }: { readonly clock: Clock; readonly random: Random; readonly logger: Logger; readonly budget: NodeBudget },
   setting: HttpListenerSetting = 'samsa.http.listener',
 ): Promise<BoundHttp | undefined> {
   const address = httpListener(config, setting)
@@ -32,15 +39,21 @@ export async function bindHttp(
       import('../../../web/http/server.ts'),
       import('../security/http-access.ts'),
     ])
-    const { connect, ...access } = httpAccess(config, view, deps)
+    const { connect, ...access } = httpAccess(config, view, deps, budget.sockets)
     const allowedHosts = [...config['samsa.http.allowed.hosts'], address.host]
     const allowedOrigins = config['samsa.http.allowed.origins']
     const isRegistryOnly = setting === 'samsa.schema.registry.listener'
     const options = { ...access, isRegistryOnly, bootstrap: () => view.bootstrap(), allowedHosts, allowedOrigins }
     const connectUrl = config['samsa.http.connect.url'] || undefined
-    return new HttpServer({ ...options, connectUrl }, { ...deps, connect })
+    const streamSlots = { free: Math.ceil(budget.sockets.limit / socketsPerStream) }
+    return new HttpServer({ ...options, connectUrl }, { ...deps, connect, memory: budget.pools.http, streamSlots })
   }
-  const listener = new HttpListener(load, deps.logger, address.name === 'HTTPS' ? secure(config, deps) : undefined)
+  const listener = new HttpListener(
+    load,
+    deps.logger,
+    address.name === 'HTTPS' ? secure(config, deps) : undefined,
+    budget.sockets,
+  )
   try {
     const port = await listener.bind({ host: bindHost(address.host), port: address.port })
     return { endpoint: endpointFor(address, port, []), stop: () => listener.stop() }

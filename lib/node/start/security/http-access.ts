@@ -19,6 +19,7 @@ import { clusterPasswords, listedPasswords } from '../../server/security/sasl/pl
 import { configuredAuthorizer } from './authorizer.ts'
 import { type ListenerSecurityDeps, refusalLog, tlsOptions } from './listener-security.ts'
 import type { LocalNodeView } from '../local-node.ts'
+import type { SocketBudget } from '../../../io/socket-budget.ts'
 
 /** The host that ACLs see for requests that a node sends to itself. */
 const ownHost = '127.0.0.1'
@@ -31,7 +32,12 @@ export interface HttpAccess extends Pick<HttpOptions, 'logIn'> {
 }
 
 /** Derives the access settings from the config. */
-export function httpAccess(config: BrokerConfig, view: LocalNodeView, deps: ListenerSecurityDeps): HttpAccess {
+export function httpAccess(
+  config: BrokerConfig,
+  view: LocalNodeView,
+  deps: ListenerSecurityDeps,
+  sockets: SocketBudget,
+): HttpAccess {
   const security = (): SecurityImage => view.parts.quorum?.image.security ?? emptySecurity
   const authorizer = configuredAuthorizer(config, () => security().acls)
   const audit = deps.logger.child({ name: 'audit' })
@@ -45,13 +51,28 @@ export function httpAccess(config: BrokerConfig, view: LocalNodeView, deps: List
         )
   let connector: Connect | undefined
   const connect: Connect = (address, events) => {
-    connector ??= connectorFor(config, view.clientListener, deps)
+    connector ??= within(sockets, connectorFor(config, view.clientListener, deps))
     return connector(address, events)
   }
   const access = { node: nodeFor('User:ANONYMOUS'), connect }
   return httpRequiresAuthentication(config)
     ? { ...access, logIn: logInAt(config, view, security, { connect, nodeFor }, deps) }
     : access
+}
+
+/** Returns a connector that counts its sockets. Without a descriptor, a connection fails and the client retries. */
+function within(sockets: SocketBudget, connect: Connect): Connect {
+  return (address, listener) => {
+    if (!sockets.take('http_outgoing')) {
+      queueMicrotask(() => listener.onClose(new Error('the node has too few file descriptors')))
+      return { write: () => undefined, close: () => undefined }
+    }
+    const onClose = (error: Error | undefined): void => {
+      sockets.release('http_outgoing')
+      listener.onClose(error)
+    }
+    return connect(address, { ...listener, onClose })
+  }
 }
 
 /** Returns a view of the node that hides metrics and chaos commands unless ACLs allow them. */

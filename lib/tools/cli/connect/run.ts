@@ -58,7 +58,7 @@ async function runWorker(
   const allowedHosts = [...(flags.allowHost ?? []), flags.host]
   // Requests wait until the worker has loaded its state.
   const listener = new HttpListener(
-    () => started.then(() => new AppServer(connectApp(worker, allowedHosts, logger))),
+    () => started.then(() => new AppServer(connectApp(worker, allowedHosts, logger), { clock: systemClock })),
     logger,
   )
   const port = await bind(listener, flags)

@@ -8,7 +8,7 @@ import { basename, resolve } from 'node:path'
 import { messageOf } from '../../../common/errors.ts'
 import { decodeTextFile } from '../../../common/text-file.ts'
 import type { ConfigEntry, ParsedConfig } from '../../../config/parse.ts'
-import { collectWhenQuiet, limitHeapGrowth } from '../../../node/start/process/garbage-collection.ts'
+import { tuneGarbageCollection } from '../../../node/start/process/garbage-collection.ts'
 import { LogFile } from '../../../node/start/process/log-file.ts'
 import { sizeThreadPool } from '../../../node/start/process/thread-pool.ts'
 import type { ChaosNews, CommandOutcome } from '../../../web/http/types.ts'
@@ -76,8 +76,7 @@ export async function nodeStart(flags: StartFlags): Promise<void> {
       await recordReady(node)
       exitWhenDirectoryIsDeleted(node.nodeId)
     }
-    limitHeapGrowth()
-    collectWhenQuiet()
+    tuneGarbageCollection(node.memoryBytes)
     const signal = await stopSignal
     logger.info({ nodeId: node.nodeId, signal }, 'stopping')
     await node.stop()

@@ -10,7 +10,7 @@ import type { Kafka } from '../kafka.ts'
 import { positionsText } from '../records/positions.ts'
 import { checkPartition, only, rangesOf, readOnOwnClient } from '../records/reading.ts'
 import { decodeParameter, RecordSelector } from '../records/schemas.ts'
-import { eventText, eventType, jsonEventText, streamed, type StreamDeps } from '../stream.ts'
+import { eventText, eventType, jsonEventText, streamed, type StreamDeps, takeStreamSlot } from '../stream.ts'
 
 const parameters = v.object({
   partition: v.optional(numberText(0, 1_000_000)),
@@ -47,12 +47,13 @@ export function recordSearchRoutes(kafka: Kafka, streams: StreamDeps): Hono {
     const topic = context.req.param('topic')
     const { clock } = kafka.deps
     const selector = new RecordSelector(kafka, { topic, ...params })
+    takeStreamSlot(context, kafka.deps)
     await selector.checkCondition()
     const whole = await rangesOf(kafka, topic, only(params.partition))
     checkPartition(topic, params.partition, whole)
     const { topicId, ranges, silent } = whole
     context.header('Content-Type', eventType)
-    return streamed(context, streams, async (write, ended) => {
+    return streamed(context, streams, async (write, ended, client) => {
       const progress = {
         read: 0,
         found: 0,
@@ -63,7 +64,7 @@ export function recordSearchRoutes(kafka: Kafka, streams: StreamDeps): Hono {
       for (const block of blocksOf(ranges)) {
         // Send either all matches of a block or none, because the newest records of a block are read last.
         const isSent = progress.found < maxSent
-        for await (const chunk of readOnOwnClient(kafka, block, false, ended)) {
+        for await (const chunk of readOnOwnClient(kafka, block, false, ended, client)) {
           for await (const { matches, count } of selector.select(chunk, isSent ? Infinity : 0, ended)) {
             if (matches.length > 0) await write(matches.map(({ json }) => jsonEventText(undefined, json)).join(''))
             progress.found += count

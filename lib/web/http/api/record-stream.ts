@@ -25,7 +25,7 @@ import {
 } from '../records/reading.ts'
 import { decodeParameter, encodeWith, RecordSelector } from '../records/schemas.ts'
 import type { SearchField } from '../records/search.ts'
-import { eventType, jsonEventText, streamed, type StreamDeps } from '../stream.ts'
+import { eventType, jsonEventText, streamed, type StreamDeps, takeStreamSlot } from '../stream.ts'
 
 const partition = v.optional(numberText(0, 1_000_000))
 const streaming = v.object({
@@ -132,6 +132,7 @@ async function streamRecords(
     decode,
     cut,
   })
+  takeStreamSlot(context, kafka.deps)
   await selector.checkCondition()
   const whole = await rangesOf(kafka, topic, only(params.partition))
   checkPartition(topic, params.partition, whole)
@@ -141,7 +142,7 @@ async function streamRecords(
   const ranges = await resumedRanges(kafka, whole, start, after)
   const hasEvents = context.req.header('accept')?.includes(eventType) === true
   context.header('Content-Type', hasEvents ? eventType : 'application/x-ndjson')
-  return streamed(context, streams, async (write, ended) => {
+  return streamed(context, streams, async (write, ended, client) => {
     const positions = new Map<number, Offset | null>([
       ...positionsAfter(whole.topicId, whole.silent, after),
       ...ranges.map((range) => [range.partition, range.from] as const),
@@ -152,12 +153,13 @@ async function streamRecords(
     await progress.begin(positionsText(whole.topicId, positions) + suffix())
     const chunks =
       until === 'end'
-        ? readOnOwnClient(kafka, ranges, false, ended)
+        ? readOnOwnClient(kafka, ranges, false, ended, client)
         : followRecords(
             kafka,
             { topic, partition: params.partition, start, after, silent: whole.silent },
             positions,
             ended,
+            client,
           )
     for await (const chunk of chunks) {
       const idAt = positionsAround(whole.topicId, positions, chunk.partition)

@@ -14,6 +14,9 @@ import { checkPartition, only, rangesOf, readOnOwnClient } from '../records/read
 import { decodeParameter, encodeWith, RecordSelector } from '../records/schemas.ts'
 import { streamed } from '../stream.ts'
 import { foreignNames } from './record-stream.ts'
+import type { AppBindings } from '../app-server.ts'
+import { reserveUntilClosed } from '../budget.ts'
+import { pageBytes } from '../records/merged.ts'
 
 const bytes = v.union(
   [v.null(), v.string(), v.strictObject({ base64: v.pipe(v.string(), v.base64('Expected base64.')) })],
@@ -35,6 +38,7 @@ export function recordRoutes(kafka: Kafka, stopped: AbortSignal): Hono {
   const routes = new Hono()
   routes.get('/topics/:topic/records', async (context) => {
     const params = query(context, listing, foreignNames)
+    await reserveUntilClosed(kafka.memory, pageBytes(kafka), (context.env as AppBindings).outgoing)
     const pieces = await listRecords(kafka, context.req.param('topic'), params, stopped)
     // A page can have many megabytes, which would block the event loop if they were encoded at once.
     context.header('Content-Type', 'application/json')

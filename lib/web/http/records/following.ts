@@ -6,6 +6,7 @@ import type { Millis, Offset } from '../../../common/ids.ts'
 import type { Kafka } from '../kafka.ts'
 import { delay } from '../../../io/delay.ts'
 import { only, rangesOf, readOnOwnClient, resumedRanges, type TopicRanges } from './reading.ts'
+import type { MemoryHolder } from '../../../io/memory-pool.ts'
 
 /** The interval between checks for new partitions. */
 const partitionsMs: Millis = 5000
@@ -34,6 +35,7 @@ export async function* followRecords(
   followed: Followed,
   positions: Map<number, Offset | null>,
   ended: AbortSignal,
+  client: MemoryHolder,
 ): AsyncGenerator<RecordChunk> {
   const active = new Set(positions.keys())
   for (const { partition } of followed.silent) active.delete(partition)
@@ -48,7 +50,13 @@ export async function* followRecords(
     )
     if (ranges.length === 0) await watching
     try {
-      for await (const chunk of readOnOwnClient(kafka, ranges, true, AbortSignal.any([changed.signal, ended]))) {
+      for await (const chunk of readOnOwnClient(
+        kafka,
+        ranges,
+        true,
+        AbortSignal.any([changed.signal, ended]),
+        client,
+      )) {
         positions.set(chunk.partition, chunk.nextOffset)
         yield chunk
         if (changed.signal.aborted) break

@@ -16,8 +16,9 @@ import type { Kafka } from '../kafka.ts'
 const firstCount = 4
 const firstOfAll = 200
 const growth = 4
-/** A page ends early once this many bytes have been read. */
-const maxBytes = 32 * 1024 * 1024
+const maxPageBytes = 32 * 1024 * 1024
+/** A page needs only a few records of each partition at a time. */
+const fetchLimits = { maxBytes: 2 << 20, partitionMaxBytes: 128 << 10, maxBufferedBytes: 1 }
 /** The timeout for a leader's response. When it expires, the page is built from the other partitions. */
 const leaderTimeoutMs: Millis = 2000
 const maxWaitMs: Millis = 10
@@ -56,6 +57,11 @@ interface Part {
   next: Offset
 }
 
+/** Returns the number of bytes after which a page ends early. */
+export function pageBytes({ memory }: Kafka): number {
+  return Math.min(maxPageBytes, Math.floor(memory.limitBytes / 2))
+}
+
 /** Reads one page from these ranges of a single topic. Throws ResponseError and ClientError. */
 export async function recordPage(
   kafka: Kafka,
@@ -78,17 +84,18 @@ export async function recordPage(
   const records: PlacedRecord[] = []
   const cluster = kafka.connect()
   // Keep the fetch wait short, because a long poll would delay the next request on this connection.
-  const open = (): Fetcher => new Fetcher(cluster, { isolation: 'readCommitted', maxWaitMs })
+  const open = (): Fetcher => new Fetcher(cluster, { isolation: 'readCommitted', maxWaitMs, ...fetchLimits })
   let consumer = open()
   const close = (): void => consumer.close()
   ended.addEventListener('abort', close)
   let bytes = 0
+  const maxBytes = pageBytes(kafka)
   try {
     while (records.length < limit && !ended.aborted) {
       const unread = parts.filter((part) => part.from < part.to && !silent.has(part))
       const empty = unread.filter((part) => part.records.length === 0)
       if (empty.length > 0) {
-        if (bytes >= maxBytes) break
+        if (bytes >= maxBytes && records.length > 0) break
         // Refill all partitions in one request, since the others will run out soon too, unless the records are large.
         const toFill = bytes < maxBytes / 100 ? unread : empty
         const topic = ranges[0]?.topic ?? ''

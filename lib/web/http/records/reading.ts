@@ -7,6 +7,8 @@ import type { Millis, NodeId, Offset, Timestamp, TopicId } from '../../../common
 import { HttpFailure } from '../failure.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import { parsePositions, type Positions } from './positions.ts'
+import type { MemoryHolder } from '../../../io/memory-pool.ts'
+import { ReaderMemory, waitingForBroker } from './reader-memory.ts'
 
 /** Parses a start position in the same syntax as the command line. Throws HttpFailure. */
 export function startAt(text: string, nowMs: Timestamp): Start {
@@ -121,17 +123,20 @@ export async function resumedRanges(
   return [...rangesAfter(whole, after).filter((range) => !isUnknown(range)), ...started]
 }
 
-/** Runs `readRanges` on a dedicated client. */
+/** Runs `readRanges` on a dedicated client, within the server's memory. */
 export async function* readOnOwnClient(
   kafka: Kafka,
   ranges: readonly Range[],
   follow: boolean,
   ended: AbortSignal,
+  client: MemoryHolder = waitingForBroker,
 ): AsyncGenerator<RecordChunk> {
-  const cluster = kafka.connect()
+  const memory = new ReaderMemory(kafka.memory, kafka.deps.clock, client)
+  const cluster = kafka.connect(undefined, memory)
   try {
     yield* readRanges(cluster, ranges, follow, ended)
   } finally {
     cluster.close()
+    memory.close()
   }
 }

@@ -12,6 +12,7 @@ import { delay } from '../../../io/delay.ts'
 import { httpClientId, type Kafka, timeoutMs } from '../kafka.ts'
 import { RestFailure } from './failure.ts'
 import { type Format, recordText } from './formats.ts'
+import { ReaderMemory } from '../records/reader-memory.ts'
 
 /** The options that a consumer is created with. */
 export interface RestConsumerOptions {
@@ -30,6 +31,8 @@ export class RestConsumer {
   readonly options: RestConsumerOptions
   readonly #kafka: Kafka
   #cluster: Cluster | undefined
+  #memory: ReaderMemory | undefined
+  #deliveredBytes = 0
   #consumer: GroupConsumer | undefined
   #topics: readonly string[] = []
   #partitions: readonly NamedPartition[] | undefined
@@ -68,6 +71,7 @@ export class RestConsumer {
   async unsubscribe(): Promise<void> {
     const [consumer, cluster] = [this.#consumer, this.#cluster]
     this.#consumer = undefined
+    this.#memory?.close()
     this.#topics = []
     this.#partitions = undefined
     this.#chunk = undefined
@@ -125,6 +129,7 @@ export class RestConsumer {
         if (texts.length > 0 && bytes + text.length > maxBytes) return texts
         texts.push(text)
         bytes += text.length
+        this.#deliveredBytes += text.length
         this.#take(consumer, record.offset)
       }
       const leftMs = deadline - clock.monotonic()
@@ -164,7 +169,9 @@ export class RestConsumer {
 
   #open(protocol: 'newest' | 'manual', topics: readonly string[], topicRegex: string | undefined): void {
     const { groupId, offsetReset, autoCommit } = this.options
-    this.#cluster = this.#kafka.connect(httpClientId)
+    const client = { progress: () => this.#deliveredBytes, evict: () => this.#discardRecords() }
+    this.#memory = new ReaderMemory(this.#kafka.memory, this.#kafka.deps.clock, client)
+    this.#cluster = this.#kafka.connect(httpClientId, this.#memory)
     this.#consumer = new GroupConsumer(this.#cluster, {
       groupId,
       topics,
@@ -174,6 +181,14 @@ export class RestConsumer {
       autoCommitMs: autoCommit ? autoCommitMs : undefined,
       ...(topicRegex === undefined ? {} : { topicRegex }),
     })
+  }
+
+  /** Frees the memory of a client that is not polling. Its next request fetches the same records again. */
+  #discardRecords(): void {
+    const next = this.#peek()
+    if (this.#chunk !== undefined && next !== undefined) this.#consumer?.seek(this.#chunk, next.offset)
+    this.#chunk = undefined
+    this.#memory?.discard()
   }
 
   /** Fetches a chunk and releases it immediately, so that a client that never polls again cannot block a rebalance. */

@@ -21,6 +21,9 @@ import { Listener, type ListenerOptions } from '../../../../lib/node/server/netw
 import { UnauthenticatedConnections } from '../../../../lib/node/server/network/unauthenticated-connections.ts'
 import { RequestMemory } from '../../../../lib/node/server/network/request-memory.ts'
 import { Turns } from '../../../../lib/io/turns.ts'
+import { MemoryPool } from '../../../../lib/io/memory-pool.ts'
+import { SocketBudget } from '../../../../lib/io/socket-budget.ts'
+import { SimulatedClock } from '../../../support/clock.ts'
 
 /** A promise that is settled from outside. */
 class Later<T> {
@@ -59,6 +62,9 @@ export class Fixture {
   /** Why connections were closed. */
   readonly reasons: string[] = []
   readonly memory: RequestMemory
+  readonly responseMemory: MemoryPool
+  /** The clock by which clients count as stalled. */
+  readonly stallClock = new SimulatedClock()
   readonly quotas: ConnectionQuotas
   readonly listener: Listener
   readonly dispatcher: Dispatcher
@@ -76,8 +82,9 @@ export class Fixture {
     const logger: Logger = { ...silentLogger, error: note, warn: note, debug: note }
     const { clock: base = systemClock } = options
     const clock: Clock = { ...base, monotonic: () => base.monotonic() + this.aheadMs }
-    this.quotas = options.quotas ?? new ConnectionQuotas(options.maxSockets ?? 100, { clock, logger })
-    this.memory = new RequestMemory(options.memoryBytes ?? 64 * 1024 * 1024)
+    this.quotas = options.quotas ?? new ConnectionQuotas(new SocketBudget(options.maxSockets ?? 100), { clock, logger })
+    this.memory = new RequestMemory(options.memoryBytes ?? 64 * 1024 * 1024, this.stallClock)
+    this.responseMemory = new MemoryPool(options.memoryBytes ?? 64 * 1024 * 1024, this.stallClock)
     const turns = new Turns(clock)
     this.dispatcher = new Dispatcher(this.#apis(), { logger, turns })
     const limits = { maxFrameBytes: 8 * 1024 * 1024, maxRequests: 64, maxUnsentBytes: 1024 * 1024 }
@@ -93,6 +100,7 @@ export class Fixture {
       },
       {
         memory: this.memory,
+        responseMemory: this.responseMemory,
         quotas: this.quotas,
         unauthenticated: new UnauthenticatedConnections(10, 10_000, { clock, logger }),
         turns,

@@ -1,7 +1,7 @@
 /** Connection limits from the config file and from dynamic configs, and a node with a low file descriptor limit. */
 import { connect, type Socket } from 'node:net'
 import t, { type Test } from 'tap'
-import { maxClientSockets } from '../../../../lib/node/start/listeners/client-listeners.ts'
+import { maxClientSockets } from '../../../../lib/io/socket-budget.ts'
 import { errorCode } from '../../../../lib/common/errors.ts'
 import { apiVersions } from '../../../../lib/protocol/schemas/18-api-versions.ts'
 import { incrementalAlterConfigs } from '../../../../lib/protocol/schemas/44-incremental-alter-configs.ts'
