@@ -11,6 +11,8 @@ import type { LogState } from './log-state.ts'
 
 /** In the journal, copying a batch below this size costs less than describing it to the operating system. */
 const smallBatchBytes = 1024
+/** Batches that are further apart are few, and reading everything between them would cost too much. */
+const maxGapBytes = 32 << 10
 
 /** The entries [from, to) of an index page. */
 export interface EntrySpan {
@@ -57,7 +59,9 @@ export class BatchRuns {
   add(page: IndexPage, i: number): void {
     const position = page.positions[i] as Address
     const size = page.sizes[i] as number
-    const kind = position < 0 ? 'adjacent' : size < smallBatchBytes && position >= firstPosition ? 'small' : 'listed'
+    const isNear = this.#run === undefined || position - this.#lastPosition <= maxGapBytes
+    const isSmall = size < smallBatchBytes && position >= firstPosition && isNear
+    const kind = position < 0 ? 'adjacent' : isSmall ? 'small' : 'listed'
     let run = this.#run
     if (run?.kind !== kind || !this.#continues(run, page, i)) {
       this.runs.push((this.#run = run = { kind, locations: [], spans: [], bytes: 0 }))

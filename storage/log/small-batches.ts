@@ -3,16 +3,18 @@
  * runs that are requested in one turn of the event loop share one sweep over the journal.
  */
 import { release, takeBuffer, viewOf } from '../../lib/common/buffer-pool.ts'
-import type { Position } from '../journal/entry.ts'
+import { headerBytes, type Position } from '../journal/entry.ts'
 import type { Journal } from '../journal/journal.ts'
 import type { BatchRun, EntrySpan } from './batch-runs.ts'
+import { fileHeaderBytes, type JournalFile } from '../journal/journal-file.ts'
+import { storageError } from '../leveldb/database.ts'
 
 /** The part of the journal that a sweep holds in memory. */
-const windowBytes = 256 << 10
+const windowBytes = 1 << 20
 /** A loop copies fewer bytes than this faster than `Buffer.copy` does. */
 const loopBytes = 128
 
-type JournalReader = Pick<Journal, 'read' | 'fileOf'>
+type JournalReader = Pick<Journal, 'fileOf'>
 
 /** The progress of one run. */
 class RunCopy {
@@ -56,6 +58,7 @@ class RunCopy {
       let span = this.#spans[this.#span]
       const size = span?.page.sizes[this.#entry] as number
       const start = (this.position - from) | 0
+      if (start + size > window.length) return void (this.position = Infinity)
       const filled = this.#filled
       if (size < loopBytes) for (let i = 0; i < size; i++) target[filled + i] = window[start + i] as number
       else window.copy(target, filled, start, start + size)
@@ -66,6 +69,16 @@ class RunCopy {
       }
       this.position = span === undefined ? Infinity : (span.page.positions[this.#entry] as Position)
     }
+  }
+}
+
+/** Fills `target` from a position of a file, and returns the number of valid bytes. */
+async function readAt(info: JournalFile, from: Position, target: Buffer): Promise<number> {
+  try {
+    const count = await info.file.read([target], fileHeaderBytes + from - info.first)
+    return Math.max(0, Math.min(count, info.end - from))
+  } catch (error) {
+    throw storageError(error, `reading ${info.name}`)
   }
 }
 
@@ -91,19 +104,14 @@ export class SmallBatches {
     await new Promise((resolve) => setImmediate(resolve))
     let copies = this.#next?.copies ?? []
     this.#next = undefined
-    // An incomplete window is read again one batch at a time, to find the batches that are missing.
-    let incompleteTo: Position = 0
     while (copies.length > 0) {
       const from = copies.reduce((first, { position }) => Math.min(first, position), Infinity)
-      const fileEnd = from < incompleteTo ? 0 : (this.#journal.fileOf(from)?.end ?? 0)
-      const limit = Math.max(from + 1, Math.min(from + windowBytes, fileEnd))
-      const size = copies.reduce((end, copy) => Math.max(end, copy.endBelow(limit)), 0) - from
-      const [window] = await this.#journal.read([{ position: from, size, log: 0, base: 0, epoch: 0 }])
-      if (window !== undefined) {
-        for (const copy of copies) copy.copy(window, from, limit)
-        release(window)
-      } else if (limit > from + 1) incompleteTo = limit
-      else for (const copy of copies) if (copy.position === from) copy.position = Infinity
+      const info = this.#journal.fileOf(from)
+      const limit = Math.max(from + 1, Math.min(from + windowBytes, info?.end ?? 0))
+      const memory = takeBuffer(copies.reduce((end, copy) => Math.max(end, copy.endBelow(limit)), 0) - from)
+      const window = viewOf(memory, 0, info === undefined ? 0 : await readAt(info, from + headerBytes, memory))
+      for (const copy of copies) copy.copy(window, from, limit)
+      release(memory)
       copies = copies.filter(({ position }) => position < Infinity)
     }
   }

@@ -5,6 +5,7 @@
 import type { EpochId } from '../../common/epoch-ids.ts'
 import type { BrokerEpoch, Millis, NodeId, Offset } from '../../common/ids.ts'
 import type { AgingClock, Clock, Logger, Timer } from '../../common/deps.ts'
+import { Semaphore } from '../../io/concurrency.ts'
 import type { Turns } from '../../io/turns.ts'
 import { createShard } from '../coordinator/groups/shard.ts'
 import type { MetadataImage } from '../metadata/image.ts'
@@ -14,7 +15,7 @@ import { Backups } from './backup/backups.ts'
 import { restoreRecords } from './backup/restore-records.ts'
 import { type CleanupOptions, startCleanup } from './cleanup/cleanup.ts'
 import { CodecQueue, type CodecThread } from './codecs/codec-queue.ts'
-import { fetch, type FetchDeps } from './fetch/fetch.ts'
+import { concurrentDiskFetches, fetch, type FetchDeps } from './fetch/fetch.ts'
 import { FetchWaits } from './fetch/fetch-wait.ts'
 import { ReadAhead } from './fetch/read-ahead.ts'
 import type { FindPartition } from './shards/coordinator-service.ts'
@@ -378,6 +379,7 @@ function clientRequests(
     turns,
     waits: new FetchWaits(clock),
     readAhead: new ReadAhead(clock),
+    diskSlots: new Semaphore(concurrentDiskFetches),
     maxBytes: fetchMaxBytes,
   }
   return {

@@ -136,10 +136,11 @@ async function bindPorts(options: NodeOptions, shutdown: ShutdownStack, ports: S
   const peers = await bindPeers(config, peerDeps, options.limits?.peers)
   ports.push(() => peers.stop())
   view.add({ budget, endpoints: listeners?.endpoints ?? [] })
-  const http = await bindHttp(config, view, { clock, random, logger, budget })
+  const httpDeps = { clock, random, logger, turns, budget }
+  const http = await bindHttp(config, view, httpDeps)
   ports.push(() => http?.stop())
   await watchCertificates(config, view, shutdown, { clock, logger })
-  const registry = await bindHttp(config, view, { clock, random, logger, budget }, 'samsa.schema.registry.listener')
+  const registry = await bindHttp(config, view, httpDeps, 'samsa.schema.registry.listener')
   shutdown.push(() => registry?.stop())
   let hasFailed = false
   const fail = (error: Error): void => {

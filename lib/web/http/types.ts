@@ -7,6 +7,7 @@ import type { Logger } from '../../common/deps.ts'
 import type { StopVerdict } from '../../common/stop-safety.ts'
 import type { MetricFamily } from '../../common/metric-families.ts'
 import type { MemoryPool } from '../../io/memory-pool.ts'
+import type { Turns } from '../../io/turns.ts'
 
 /** The server's options, which are fixed at startup. */
 export interface HttpOptions {
@@ -44,6 +45,8 @@ export interface HttpDeps extends ClientDeps {
   readonly logger: Logger
   /** The memory for request bodies and records. By default, the server has a pool of its own. */
   readonly memory?: MemoryPool | undefined
+  /** The node's scheduler, within whose budget records are formatted. */
+  readonly turns?: Turns | undefined
   /** The number of record streams that the node's file descriptors still allow. By default, there is no limit. */
   readonly streamSlots?: { free: number } | undefined
 }

@@ -46,19 +46,35 @@ const startOffsets = (node: number) => new Map(ledBy(node).map((partition) => [p
 const replicasOf = (partition: number, count: number) => range(count).map((index) => ((partition + index) % 3) + 1)
 const connect = (node: number) => Wire.open(nodes[node].port)
 
+/** The index of each partition's leader, by topic. */
+const leaders: Record<string, number[]> = {}
+async function findLeaders() {
+  for (const { name, partitions } of (await nodes[0].metadata()).topics)
+    leaders[name] = partitions.map(({ leaderId }) => Math.max(0, leaderId - 1))
+}
+
+/** Connections that are opened before the load starts, in sets of one for each node. */
+const connections: Wire[][] = []
 const live = {
   consumer: (_id: number, advance) =>
     Promise.all(
-      range(3).map(async (node) => {
-        for (const wire = await connect(node); ;)
-          for (const offsets = startOffsets(node); offsets.size > 0;) advance(await fetchNext(wire, 'history', offsets))
+      connections.pop().map(async (wire, node) => {
+        for (let offsets = new Map(); ;) {
+          const bytes = offsets.size === 0 ? 0 : await fetchNext(wire, 'history', offsets)
+          advance(bytes)
+          if (bytes > 0) continue
+          await sleep(500)
+          offsets = new Map(leaders.history.flatMap((leader, partition) => (leader === node ? [[partition, 0]] : [])))
+        }
       }),
     ),
   async producer(id: number, advance) {
-    const wires = await Promise.all(range(3).map(connect))
+    const wires = connections.pop()
     for (let turn = id; ; turn++) {
-      const { responses } = await wires[turn % 3].request(produce, 9, produceRequest('compacted', [turn % 12], batch))
+      const request = produceRequest('compacted', [turn % 12], batch)
+      const { responses } = await wires[leaders.compacted[turn % 12]].request(produce, 9, request)
       advance(responses[0].partitionResponses[0].errorCode === 0 ? batch.length : 0)
+      await sleep(100)
     }
   },
   async tail(id: number, advance) {
@@ -147,7 +163,9 @@ async function run() {
     }
   const partitions = range(12).map((index) => ({ partitionIndex: index, replicas: replicasOf(index, 3) }))
   await (
-    await nodes[0].wire()
+    for (const _ of range(2 * clientCount)) connections.push(await Promise.all(range(3).map(connect)))
+  await findLeaders()
+  setInterval(() => void findLeaders().catch(() => undefined), 1000)
   ).request(alterPartitionReassignments, 0, { timeoutMs: 60_000, topics: [{ name: 'history', partitions }] })
   await sleep(seconds * 500)
   const halfway = clients.map(({ bytes }) => bytes)
@@ -181,10 +199,11 @@ try {
   for (const message of new Set(log.match(/"msg":"[^"]*"|FATAL.*/g)))
     console.log(log.split(message).length - 1, message)
   const peaks = nodes.map(({ pid }) => Math.round(peakResidentMegabytes(pid)))
+  console.log('peak MiB', peaks.join(', '))
   const { partitions } = (await nodes[0].metadata()).topics.find(({ name }) => name === 'history')
   const caughtUp = partitions.filter(({ isrNodes }) => isrNodes.length === 3).length
   const [fenced, compactions] = [count(/"msg":"[^"]*\bfenc/g), count(/log compacted/g)]
-  console.log(JSON.stringify({ peaks, fenced, compactions, caughtUp }))
+  console.log(JSON.stringify({ fenced, compactions, caughtUp }))
   isOk = Math.max(...peaks) < megabytes && fenced === 0 && compactions > 0 && caughtUp === 12
   isOk &&= clients.every(({ isStuck, error }) => !isStuck && error === undefined)
 } finally {

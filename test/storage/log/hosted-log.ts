@@ -61,6 +61,7 @@ export function hostedLog(stored: readonly Buffer[], format: 3 | 4 = 4) {
     pages: new PageStore(index, { pageEntries: 2, groupPages: 2, cachedPages: 400 }, keepingLogger()),
     batches: {
       read: (all) => trace.call(`read ${all.map(({ base }) => base).join()}`, () => all.map(read)),
+      readRun: ({ locations }) => host.batches.read(locations),
       readSync: read,
     },
     throttle: { from: Infinity },

@@ -1,5 +1,5 @@
 /** The HTTP listener of a node, from its config. */
-import type { Clock, Logger, Random } from '../../../common/deps.ts'
+import type { Clock, Logger } from '../../../common/deps.ts'
 import { type BrokerConfig, httpListener, type HttpListenerSetting } from '../../../config/resolve.ts'
 import { HttpListener, type Secure } from '../../../web/http/listener.ts'
 import type { HttpServer } from '../../../web/http/server.ts'
@@ -8,7 +8,7 @@ import { TlsAcceptor } from '../../tls/acceptor.ts'
 import { bindHost, bindProblem, endpointFor } from './addresses.ts'
 import { serverTls } from '../security/listener-security.ts'
 import type { LocalNodeView } from '../local-node.ts'
-import type { NodeBudget } from '../budget.ts'
+import type { NodeContext } from '../context.ts'
 
 /** A record stream connects to several brokers, and must leave sockets for other HTTP requests and Kafka clients. */
 const socketsPerStream = 24
@@ -29,7 +29,7 @@ export async function bindHttp(
   {
     budget,
     ...deps
-  }: { readonly clock: Clock; readonly random: Random; readonly logger: Logger; readonly budget: NodeBudget },
+  }: Pick<NodeContext, 'clock' | 'random' | 'logger' | 'turns' | 'budget'>,
   setting: HttpListenerSetting = 'samsa.http.listener',
 ): Promise<BoundHttp | undefined> {
   const address = httpListener(config, setting)

@@ -1,7 +1,7 @@
 /** Reads the records of a topic without a consumer group. */
 import { partitionBounds } from '../../../client/admin/group-offsets.ts'
-import type { RecordChunk } from '../../../client/consumer/fetched-batches.ts'
-import { parseStart, type Range, rangesFrom, readRanges, type Start } from '../../../client/consumer/ranges.ts'
+import { decodedBatch, type RecordChunk } from '../../../client/consumer/fetched-batches.ts'
+import { parseStart, type Range, rangesFrom, readBatches, type Start } from '../../../client/consumer/ranges.ts'
 import { ResponseError } from '../../../client/errors.ts'
 import type { Millis, NodeId, Offset, Timestamp, TopicId } from '../../../common/ids.ts'
 import { HttpFailure } from '../failure.ts'
@@ -123,7 +123,9 @@ export async function resumedRanges(
   return [...rangesAfter(whole, after).filter((range) => !isUnknown(range)), ...started]
 }
 
-/** Runs `readRanges` on a dedicated client, within the server's memory. */
+const kind = 'HTTP records'
+
+/** Reads ranges on a dedicated client, within the server's memory. */
 export async function* readOnOwnClient(
   kafka: Kafka,
   ranges: readonly Range[],
@@ -134,7 +136,12 @@ export async function* readOnOwnClient(
   const memory = new ReaderMemory(kafka.memory, kafka.deps.clock, client)
   const cluster = kafka.connect(undefined, memory)
   try {
-    yield* readRanges(cluster, ranges, follow, ended)
+    const { turns } = kafka.deps
+    for await (const batch of readBatches(cluster, ranges, follow, ended)) {
+      if (turns?.mayRun(kind) === false) await turns.next(kind)
+      turns?.includeCallbacks()
+      yield await decodedBatch(batch)
+    }
   } finally {
     cluster.close()
     memory.close()
