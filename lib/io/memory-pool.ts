@@ -2,7 +2,7 @@
  * A share of a node's memory that clients compete for. Two rules ensure that every live client progresses:
  *
  * - Reservations are granted in order of arrival while the pool is not full. The last one may exceed the limit, so no
- *   reservation is too large (as in KIP-72).
+ *   reservation is too large (as in KIP-72). An express queue takes turns with the normal one.
  * - While the pool is full, a client that holds memory must transfer data, or it is evicted.
  */
 import type { Clock, Timer } from '../common/deps.ts'
@@ -44,7 +44,8 @@ export class MemoryPool {
   readonly #clock: Clock
   readonly #stallMs: Millis
   readonly #holding = new Set<MemoryAccount>()
-  readonly #waiting = new Map<MemoryAccount, () => void>()
+  readonly #queues = { normal: new Map<MemoryAccount, () => void>(), express: new Map<MemoryAccount, () => void>() }
+  #wasExpress = false
   /** Memory may be released in the middle of a state change, so waiting holders continue at the end of the pass. */
   readonly #grant = new Task(this.#grantWaiting.bind(this))
   #check: Timer | undefined
@@ -57,12 +58,12 @@ export class MemoryPool {
   }
 
   get waitingCount(): number {
-    return this.#waiting.size
+    return this.#queues.normal.size + this.#queues.express.size
   }
 
   /** Whether a new reservation may be made now. Otherwise it must `wait`. */
   get hasRoom(): boolean {
-    return this.usedBytes < this.limitBytes && this.#waiting.size === 0
+    return this.usedBytes < this.limitBytes && this.waitingCount === 0
   }
 
   /** Sets the memory that an account holds. */
@@ -76,23 +77,28 @@ export class MemoryPool {
       account.progress = undefined
     }
     if (this.usedBytes >= this.limitBytes) this.#scheduleCheck()
-    else if (this.#waiting.size > 0) this.#grant.schedule()
+    else if (this.waitingCount > 0) this.#grant.schedule()
   }
 
   /** Queues an account while the pool has no room. In its turn, `reserve` must call `set`, and must not throw. */
-  wait(account: MemoryAccount, reserve: () => void): void {
-    this.#waiting.set(account, reserve)
+  wait(account: MemoryAccount, reserve: () => void, queue: 'normal' | 'express' = 'normal'): void {
+    this.#queues[queue].set(account, reserve)
   }
 
   /** Removes an account from the queue. */
   cancel(account: MemoryAccount): void {
-    this.#waiting.delete(account)
+    this.#queues.normal.delete(account)
+    this.#queues.express.delete(account)
   }
 
   #grantWaiting(): void {
-    for (const [account, reserve] of this.#waiting) {
-      if (this.usedBytes >= this.limitBytes) return
-      this.#waiting.delete(account)
+    const { normal, express } = this.#queues
+    while (this.usedBytes < this.limitBytes) {
+      this.#wasExpress = normal.size === 0 || (express.size > 0 && !this.#wasExpress)
+      const [next] = this.#wasExpress ? express : normal
+      if (next === undefined) return
+      const [account, reserve] = next
+      this.cancel(account)
       reserve()
     }
   }

@@ -254,3 +254,29 @@ t.test('acks=0 does not wait for responses; acks=1 preserves ordering without id
     range(40),
   )
 })
+
+t.test('deleted topics are forgotten, and a topic that was only hidden loses no record as a duplicate', async (t) => {
+  const { producer, fake, cluster, logs } = setup(1, 1)
+  const useNewTopic = (name: string) => {
+    fake.addTopic(name, 1)
+    return producer.send(name, { value: null })
+  }
+  await producer.send('t', { value: value(0) })
+  for (const index of range(20)) await useNewTopic(`other-${index}`)
+  fake.topics.delete('t')
+  await after(fake, 3_600_000)
+  for (const name of ['late', 'later']) await useNewTopic(name)
+  t.strictSame(
+    ['t', 'other-0'].map((name) => cluster.knownTopic(name)?.name),
+    [undefined, 'other-0'],
+  )
+  fake.topics.set('t', logs)
+  await producer.send('t', { value: value(1) })
+  t.strictSame(
+    [numbers(fake, 0), logs[0].batches.map(producerEpoch)],
+    [
+      [0, 1],
+      [0, 1],
+    ],
+  )
+})

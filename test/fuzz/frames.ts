@@ -12,7 +12,7 @@ import { apiVersions } from '../../lib/protocol/schemas/18-api-versions.ts'
 import { deleteTopics } from '../../lib/protocol/schemas/20-delete-topics.ts'
 import { buildBatch } from '../../lib/protocol/records/batch-builder.ts'
 import { codecNumber, loadCodecs } from '../../lib/protocol/records/codecs.ts'
-import { peakResidentMegabytes } from '../support/memory.ts'
+import { retainedMegabytes, retainedMemoryArgs } from '../support/retained-memory.ts'
 import { removeFolder, startNodeProcess, temporaryFolder } from '../support/node-process.ts'
 import { rounds, seeded, type Seeded } from '../support/seed.ts'
 import { ResponseError, createTopic, readPartition, startOffset } from '../support/topics.ts'
@@ -25,7 +25,8 @@ import { startTurnMeter } from '../support/counting/turn-meter.ts'
 
 const frames = rounds(50_000)
 const lanes = 32
-const memoryLimitMegabytes = 300
+/** The limit for the live heap at any time, and for the heap and the buffers at the end. */
+const memoryLimitMegabytes = 128
 
 const versions = everyVersion()
 
@@ -129,6 +130,7 @@ export async function fuzzNode(t: Test, seed: number, measure: 'operations' | 't
       'group.initial.rebalance.delay.ms': 1,
     },
     ...meter.nodeOptions,
+    nodeArgs: [...meter.nodeOptions.nodeArgs, ...retainedMemoryArgs, `--max-old-space-size=${memoryLimitMegabytes}`],
   })
   t.teardown(async () => {
     await node.kill()
@@ -146,7 +148,6 @@ export async function fuzzNode(t: Test, seed: number, measure: 'operations' | 't
   await warmUp(node.port, existing)
   await sendBrokenGzip(wire, 'fuzz-a')
   meter.watch(node.pid)
-  const startMegabytes = peakResidentMegabytes(node.pid)
 
   const tally: Tally = { sent: 0, closed: 0, answered: 0, stalled: 0, deletions: new Set() }
   const begun = performance.now()
@@ -171,10 +172,9 @@ export async function fuzzNode(t: Test, seed: number, measure: 'operations' | 't
     `${tally.sent} frames in ${((performance.now() - begun) / 1000).toFixed(1)} s: ${JSON.stringify({ ...tally, deletions: [...tally.deletions] })}, slowest ping ${slowestPing.toFixed(0)} ms`,
   )
   t.equal(node.child.ending(), undefined, `the node is still running ${node.child.stderr().slice(-2000)}`)
-  const megabytes = peakResidentMegabytes(node.pid)
-  t.comment(`resident: ${startMegabytes.toFixed(0)} MB at the start, ${megabytes.toFixed(0)} MB at most`)
-  t.ok(megabytes < memoryLimitMegabytes, `memory stays below ${memoryLimitMegabytes} MB (${megabytes.toFixed(0)})`)
   const longest = meter.takeLongest()
+  const megabytes = await retainedMegabytes(node.pid)
+  t.ok(megabytes < memoryLimitMegabytes, `memory stays below ${memoryLimitMegabytes} MB (${megabytes.toFixed(0)})`)
   await worksForRealClient(node.address)
   for (const topic of topics) {
     for (let partition = 0; partition < 3; partition++) {

@@ -9,7 +9,7 @@ import { injectFaults } from '../../lib/protocol/schemas/10001-inject-faults.ts'
 import { createTopics } from '../../lib/protocol/schemas/19-create-topics.ts'
 import { withoutSignals } from '../support/children.ts'
 import { type ClusterNode, startCluster } from '../support/cluster-processes.ts'
-import { residentMegabytes } from '../support/memory.ts'
+import { retainedMegabytes, retainedMemoryArgs } from '../support/retained-memory.ts'
 import { endOffset } from '../support/topics.ts'
 import { until } from '../support/waiting.ts'
 
@@ -17,7 +17,7 @@ const topic = 'stuck'
 const batch = buildBatch([{ timestamp: Date.now(), value: Buffer.alloc(500_000, 'x') }])
 const batchCount = 600
 /** A node that kept the missed records in memory would grow by 286 MiB. */
-const maxGrowthMegabytes = 120
+const maxGrowthMegabytes = 80
 const anHourMs = String(3_600_000)
 
 /** Writes one batch, and returns the error code. */
@@ -48,7 +48,7 @@ for (const [name, fault] of Object.entries(faults)) {
   await t.test(`a follower that ${name} costs bounded memory, and catches up`, { skip: withoutSignals }, async (t) => {
     // The long timeouts keep the follower in the ISR, so that only the limits of the stream protect the leader.
     const set = { 'chaos.enabled': 'true', 'broker.session.timeout.ms': anHourMs, 'replica.lag.time.max.ms': anHourMs }
-    const cluster = await startCluster({ set })
+    const cluster = await startCluster({ set, nodeArgs: retainedMemoryArgs })
     t.teardown(() => cluster.end())
     // The leader is also the active controller, so Raft shares the event loop with the stuck stream.
     const leader = cluster.controller
@@ -60,14 +60,16 @@ for (const [name, fault] of Object.entries(faults)) {
     for (let count = 0; count < 20; count++) await write(leader, -1)
     const committed = await endOffset(await leader.wire(), topic, 0)
 
-    const memory = () => [leader, stuck].map(({ pid }) => residentMegabytes(pid))
-    const before = memory()
+    // A paused process can neither grow nor report its memory.
+    const running = name === 'is paused' ? [leader] : [leader, stuck]
+    const memory = () => Promise.all(running.map(({ pid }) => retainedMegabytes(pid)))
+    const before = await memory()
     await fault.begin(stuck)
     const errorCodes = new Set()
     for (let count = 0; count < batchCount; count++) errorCodes.add(await write(leader, 1))
-    const growth = memory().map((megabytes, index) => Math.round(megabytes - before[index]))
+    const growth = (await memory()).map((megabytes, index) => Math.round(megabytes - before[index]))
     t.strictSame(errorCodes, new Set([0]), 'the leader accepts every batch')
-    t.ok(Math.max(...growth) < maxGrowthMegabytes, `the leader and the follower grow by ${growth.join(' and ')} MiB`)
+    t.ok(Math.max(...growth) < maxGrowthMegabytes, `the running nodes grow by ${growth.join(' and ')} MiB`)
     t.ok('topicId' in (await healthy.create('other', 10_000)), 'the quorum commits a change during the fault')
 
     await fault.end(stuck)

@@ -36,7 +36,7 @@ function memoryBytesOf(config: BrokerConfig): number {
 }
 
 /**
- * Divides half of the memory above `baseBytes`. The other half is left for the heap, and for garbage that has not been
+ * Divides about half of the memory above `baseBytes`. The rest is left for the heap, and for garbage that has not been
  * collected yet. A config that is set explicitly replaces its share.
  */
 export function memoryShares(config: BrokerConfig): MemoryShares {
@@ -47,7 +47,7 @@ export function memoryShares(config: BrokerConfig): MemoryShares {
   return {
     requests: requests > 0 ? requests : Math.min(config['socket.request.max.bytes'] * 1.25, 2 * unit),
     responses: Math.min(maxResponseBytes, 2 * unit),
-    http: Math.min(maxHttpBytes, unit),
+    http: Math.min(maxHttpBytes, 2 * unit),
     tail_cache: configured('samsa.tail.cache.bytes'),
     drain: Math.min(defaultLimits.maxCopyBytes, unit),
     compaction: configured('log.cleaner.dedupe.buffer.size'),

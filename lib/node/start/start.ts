@@ -347,8 +347,7 @@ function runningNode(context: NodeContext, { identity: { clusterId } }: NodeStor
     peers.cut()
     return shutdown.kill().then(() => ports.run())
   }
-  const memoryBytes = context.budget.totalBytes
-  return { ...node, memoryBytes, quorum, faults, stop: () => shutdown.run().then(() => ports.run()), kill }
+  return { ...node, budget: context.budget, quorum, faults, stop: () => shutdown.run().then(() => ports.run()), kill }
 }
 
 /** Returns the peer address as host:port, or an empty string without a peer listener. */

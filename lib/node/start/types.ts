@@ -12,6 +12,7 @@ import type { MemoryDisk } from '../../../storage/memory-disk.ts'
 import type { InitialVoter, Store } from '../../../storage/types.ts'
 import type { StoreOptions } from '../../../storage/open.ts'
 import type { ReplicaTimes } from '../quorum/replica-options.ts'
+import type { NodeBudget } from './budget.ts'
 
 /** The limits and intervals of a node that have no config. */
 export interface NodeLimits {
@@ -79,8 +80,7 @@ export interface RunningNode {
   /** The address of the HTTP listener; undefined without one. */
   readonly http: { readonly host: string; readonly port: number } | undefined
   readonly dataDir: string
-  /** The node's memory budget. */
-  readonly memoryBytes: number
+  readonly budget: NodeBudget
   readonly quorum: Pick<Quorum, 'image' | 'leader' | 'epoch' | 'subscribe'>
   /** Controls injected faults. It is undefined unless chaos.enabled is set. */
   readonly faults: FaultControl | undefined

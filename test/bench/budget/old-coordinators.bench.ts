@@ -1,27 +1,31 @@
 /**
- * Writes the history of a long uptime to the coordinators of three nodes: a commit of ten partitions every 5 s, and a
- * transaction with an offset commit every minute. It then kills each coordinator, and measures how long its clients
- * wait. Exits with 1 if that is more than 3 s.
+ * Gives the coordinators of three nodes the history of a long uptime: a commit of ten partitions every 5 s, and a
+ * transaction with an offset commit every minute. Clients write one hour, which is then repeated in the logs of the
+ * stopped nodes, uncompacted, as an earlier release could have left it. Once the nodes have compacted their logs, it
+ * kills each coordinator, and measures how long its clients wait. Exits with 1 if that is more than 3 s.
  *
- *   node bin/build/run.js test/bench/budget/old-coordinators.bench.ts [--days 30] [--program FILE]
+ *   node bin/build/run.js test/bench/budget/old-coordinators.bench.ts [--days 30]
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { Admin, Producer } from '../../../lib/client/index.ts'
 import { offsetCommit } from '../../../lib/protocol/schemas/08-offset-commit.ts'
-import { startCluster } from '../../support/cluster-processes.ts'
+import { type ClusterNode, startCluster } from '../../support/cluster-processes.ts'
 import { range } from '../../support/range.ts'
 import { until } from '../../support/waiting.ts'
 import { Wire } from '../../support/wire.ts'
+import { assignOffset, baseOffset } from '../../../lib/common/record-batch.ts'
+import { describeLogDirs } from '../../../lib/protocol/schemas/35-describe-log-dirs.ts'
+import { openTestStore } from '../../storage/stores.ts'
 
-const { values } = parseArgs({ options: { days: { type: 'string', default: '30' }, program: { type: 'string' } } })
-const minutes = Number(values.days) * 24 * 60
+const { values } = parseArgs({ options: { days: { type: 'string', default: '30' } } })
+const hours = Number(values.days) * 24
 // With one partition, a single failover must load the whole history.
 const set = { 'offsets.topic.num.partitions': '1', 'transaction.state.log.num.partitions': '1' }
-const cluster = await startCluster({ set, program: values.program })
+const cluster = await startCluster({ set })
 const bootstrapServers = cluster.nodes.map(({ port }) => `127.0.0.1:${port}`).join(',')
 const admin = new Admin({ bootstrapServers })
-const producers = range(50).map((id) => new Producer({ bootstrapServers, transactionalId: `copier-${id}` }))
+const producers = range(10).map((id) => new Producer({ bootstrapServers, transactionalId: `copier-${id}` }))
 
 async function partitionOf(topic: string) {
   return (await cluster.node(1).metadata()).topics.find(({ name }) => name === topic).partitions[0]
@@ -53,21 +57,55 @@ async function commit(id: number, count: number) {
   }
 }
 
+const stateTopics = ['__consumer_offsets', '__transaction_state']
+
+async function repeatHistory(directory: string, topicIds: readonly string[]) {
+  const store = await openTestStore(directory)
+  for (const topicId of topicIds) {
+    const log = await store.logs.open({ topicId, partition: 0 })
+    const endOffset = log.logEndOffset
+    const { batches } = await log.read(0, { maxBytes: 1e9, endOffset, atLeastOne: true })
+    for (let hour = 1; hour < hours; hour++) {
+      const copies = batches.map((batch) => Buffer.from(batch))
+      for (const copy of copies) assignOffset(copy, baseOffset(copy) + hour * endOffset, log.epochs.latest)
+      await log.append(copies)
+    }
+  }
+  await store.close()
+}
+
+async function storedMegabytes(node: ClusterNode) {
+  const { results } = await (await node.wire()).request(describeLogDirs, 4, { topics: null })
+  return (
+    results[0].topics.flatMap(({ partitions }) => partitions).reduce((sum, one) => sum + one.partitionSize, 0) / 1e6
+  )
+}
+
 const waitsMs = []
 try {
   await admin.createTopic('orders', { partitions: 10 })
   await transact(0, 0)
-  const commits = Math.ceil((minutes * 12) / 200)
+  const commits = 180
   await Promise.all([
-    ...range(200).map((id) => commit(id, commits)),
+    ...range(4).map((id) => commit(id, commits)),
     ...producers.map(async (_, id) => {
-      for (const offset of range(Math.ceil(minutes / producers.length))) await transact(id, offset)
+      for (const offset of range(6)) await transact(id, offset)
     }),
   ])
-  console.log(`Wrote ${minutes * 12} commits and ${minutes} transactions in ${process.uptime().toFixed(0)} s.`)
-  // The cleaner looks for work every 15 s, which here is several days of history.
-  await sleep(20_000)
-  for (const topic of ['__consumer_offsets', '__transaction_state']) {
+  const topicIds = await cluster
+    .node(1)
+    .topics()
+    .then((ids) => stateTopics.map((name) => ids.get(name)))
+  await sleep(1000)
+  await Promise.all(cluster.nodes.map((node) => node.kill()))
+  await Promise.all(cluster.nodes.map(({ dataDir }) => repeatHistory(dataDir, topicIds)))
+  await Promise.all(cluster.nodes.map((node) => node.start()))
+  const size = async () => Math.max(...(await Promise.all(cluster.nodes.map(storedMegabytes))))
+  const [before, startedAt] = [await size(), performance.now()]
+  await until('the logs are compacted', async () => (await sleep(1000).then(size)) < 1 + before / 40, 300_000)
+  console.log(`Compacted ${before} MB to ${await size()} MB in ${Math.round(performance.now() - startedAt)} ms.`)
+  await transact(0, 0)
+  for (const topic of stateTopics) {
     const node = cluster.node((await partitionOf(topic)).leaderId)
     const began = performance.now()
     await node.kill()

@@ -163,9 +163,7 @@ async function run() {
     }
   const partitions = range(12).map((index) => ({ partitionIndex: index, replicas: replicasOf(index, 3) }))
   await (
-    for (const _ of range(2 * clientCount)) connections.push(await Promise.all(range(3).map(connect)))
-  await findLeaders()
-  setInterval(() => void findLeaders().catch(() => undefined), 1000)
+    await nodes[0].wire()
   ).request(alterPartitionReassignments, 0, { timeoutMs: 60_000, topics: [{ name: 'history', partitions }] })
   await sleep(seconds * 500)
   const halfway = clients.map(({ bytes }) => bytes)
@@ -179,7 +177,9 @@ async function run() {
 let isOk = false
 try {
   await prepare()
-  await nodes[0].wire()
+  for (const _ of range(2 * clientCount)) connections.push(await Promise.all(range(3).map(connect)))
+  await findLeaders()
+  setInterval(() => void findLeaders().catch(() => undefined), 1000)
   const logStarts = nodes.map(({ log }) => log.length)
   const clients = await run()
   const log = nodes.map((node, index) => node.log.slice(logStarts[index])).join('')

@@ -1,7 +1,8 @@
 /** Idle connections, partial requests and internal failures must not lock other clients out. */
 import { once } from 'node:events'
-import { type AddressInfo, connect, Server, type Socket } from 'node:net'
+import { type AddressInfo, connect, Server, Socket } from 'node:net'
 import { Hono } from 'hono'
+import { IncomingMessage, ServerResponse } from 'node:http'
 import t, { type Test } from 'tap'
 import { clientDeps } from '../../../lib/client/api/open-cluster.ts'
 import { HttpListener } from '../../../lib/web/http/listener.ts'
@@ -83,7 +84,7 @@ t.test("a failure in a streaming response sends an error and aborts the response
   )
   assertMatch(
     t,
-    await (await app.request('/')).text(),
+    await (await app.request('/', {}, { outgoing: new ServerResponse(new IncomingMessage(new Socket())) })).text(),
     '{"error":"UNKNOWN_SERVER_ERROR","message":"Internal error. See the node\'s log for details."}\n',
   )
   t.equal(others?.aborted, true)

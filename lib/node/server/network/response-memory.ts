@@ -28,7 +28,9 @@ export class ResponseMemory implements ReadMemory {
   reserve(wantedBytes: number, batchBytes = wantedBytes): number | Promise<number> {
     this.release()
     if (this.#pool.hasRoom) return this.#grant(wantedBytes, batchBytes)
-    return new Promise((resolve) => this.#pool.wait(this.#account, () => resolve(this.#grant(wantedBytes, batchBytes))))
+    // HTTP readers ask for little. They have already waited for memory once, and hold it while they wait here.
+    const queue = wantedBytes < minGrantBytes ? 'express' : 'normal'
+    return new Promise((resolve) => this.#pool.wait(this.#account, () => resolve(this.#grant(wantedBytes, batchBytes)), queue))
   }
 
   /** Ends the reservation. A pending `reserve` never resolves. */

@@ -26,10 +26,7 @@ export interface BoundHttp {
 export async function bindHttp(
   config: BrokerConfig,
   view: LocalNodeView,
-  {
-    budget,
-    ...deps
-  }: Pick<NodeContext, 'clock' | 'random' | 'logger' | 'turns' | 'budget'>,
+  { budget, ...deps }: Pick<NodeContext, 'clock' | 'random' | 'logger' | 'turns' | 'budget'>,
   setting: HttpListenerSetting = 'samsa.http.listener',
 ): Promise<BoundHttp | undefined> {
   const address = httpListener(config, setting)

@@ -79,7 +79,7 @@ export async function nodeStart(flags: StartFlags): Promise<void> {
       await recordReady(node)
       exitWhenDirectoryIsDeleted(node.nodeId)
     }
-    tuneGarbageCollection(node.memoryBytes)
+    tuneGarbageCollection(node.budget.totalBytes)
     const signal = await stopSignal
     logger.info({ nodeId: node.nodeId, signal }, 'stopping')
     await node.stop()

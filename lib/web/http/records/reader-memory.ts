@@ -15,7 +15,7 @@ import { MemoryAccount, type MemoryHolder, type MemoryPool } from '../../../io/m
 const fetchBytes = 1 << 20
 const smallFetchBytes = 64 << 10
 /** Small records take many times their size, so a full fetch needs this much free memory. */
-const plentyBytes = 32 << 20
+const plentyBytes = 48 << 20
 /** A record is in memory as bytes, as JSON text and as objects. */
 const copies = 2
 const recordOverheadBytes = 400

@@ -1,76 +1,48 @@
-/** Tests the node-wide request memory limit. */
+/** Tests the node-wide memory limits with clients that stop sending or stop reading. */
 import t from 'tap'
-import { type FrameReader, RequestMemory } from '../../../../lib/node/server/network/request-memory.ts'
+import { encodeRequest } from '../../../../lib/protocol/frames.ts'
+import { produce } from '../../../../lib/protocol/schemas/00-produce.ts'
+import { range } from '../../../support/range.ts'
+import { until } from '../../../support/waiting.ts'
+import { cluster, clusterFrame, Fixture, versionsFrame } from './listener-fixture.ts'
 
-class Reader implements FrameReader {
-  partialBytes = 0
-  woken = 0
+const topicData = [{ name: 't', partitionData: [{ index: 0, records: Buffer.alloc(1_000_000) }] }]
+const large = Buffer.concat(encodeRequest(produce, 9, 1, 'c', { acks: -1, timeoutMs: 1, topicData }))
 
-  resumeReading(): void {
-    this.woken++
+t.test('a client that stops in the middle of a request loses its memory, and delays no small request', async (t) => {
+  const fixture = await Fixture.start(t, { memoryBytes: 500_000 })
+  const [stalled, waiting, leaving, small] = await Promise.all(range(4).map(() => fixture.client(t)))
+  stalled.send([large.subarray(0, 20_000)])
+  await until('the pool is full', () => !fixture.memory.hasRoom)
+  for (const [index, client] of [waiting, leaving].entries()) {
+    client.send([client === waiting ? large : large.subarray(0, 20_000)])
+    await until('the request waits', () => fixture.memory.waitingCount === index + 1)
   }
-}
-
-t.test('connections stop reading at the request memory limit, and resume when requests complete', async (t) => {
-  const memory = new RequestMemory(100)
-  const [a, b] = [new Reader(), new Reader()]
-  memory.hold(150)
-  memory.begin()
-  t.notOk(memory.admits(a))
-  t.notOk(memory.admits(b))
-  memory.finish(30)
-  memory.begin()
-  t.strictSame([a.woken, b.woken], [1, 0], 'no request was being processed for a moment, so one reader may continue')
-  memory.finish(50)
-  t.strictSame([a.woken, b.woken], [1, 1])
-  t.equal(memory.heldBytes, 70)
-  t.ok(memory.admits(a))
+  leaving.socket.destroy()
+  small.send(versionsFrame(1))
+  await until('the small request is served', () => small.frames.length === 1)
+  t.strictSame([fixture.produced.length, fixture.memory.usedBytes], [0, large.length - 4])
+  fixture.stallClock.advance(4000)
+  await until('the waiting request is read', () => fixture.produced.length === 1 && stalled.closed)
+  fixture.stallClock.advance(60_000)
+  fixture.produced[0].answer.resolve({ responses: [] })
+  await until('it is served, however long that takes', () => waiting.frames.length === 1)
+  await until('all memory is released', () => fixture.memory.heldBytes === 0)
+  t.strictSame([fixture.memory.usedBytes, fixture.memory.evictions], [0, 1])
 })
 
-t.test('if no request is being processed, one connection at a time may exceed the memory limit', async (t) => {
-  const memory = new RequestMemory(100)
-  const [a, b] = [new Reader(), new Reader()]
-  a.partialBytes = 60
-  b.partialBytes = 60
-  memory.hold(120)
-  t.ok(memory.admits(a), 'the first reader continues immediately, or all readers would wait forever')
-  t.notOk(memory.admits(b))
-  t.ok(memory.admits(a), 'the first reader keeps its exemption')
-  t.equal(b.woken, 0)
-  a.partialBytes = 0
-  memory.begin()
-  memory.finish(10)
-  t.equal(b.woken, 1, 'the next reader resumes afterwards')
-  memory.forget(b, 60)
-  t.equal(memory.heldBytes, 50)
-})
-
-t.test('a closed connection releases its request memory, and its permission to exceed the memory limit', async (t) => {
-  const memory = new RequestMemory(100)
-  const [a, b] = [new Reader(), new Reader()]
-  a.partialBytes = 90
-  memory.hold(150)
-  t.ok(memory.admits(a))
-  t.notOk(memory.admits(b))
-  memory.forget(a, 90)
-  t.equal(b.woken, 1)
-})
-
-t.test('long polls that hold request memory cannot block reads from other connections forever', async (t) => {
-  const memory = new RequestMemory(100)
-  const [a, b] = [new Reader(), new Reader()]
-  memory.hold(150)
-  memory.begin()
-  memory.begin()
-  t.notOk(memory.admits(a))
-  memory.park()
-  t.equal(a.woken, 0, 'another request is being processed')
-  memory.park()
-  t.equal(a.woken, 1, 'no memory will be released soon')
-  a.partialBytes = 10
-  t.notOk(memory.admits(b), 'only one reader is exempt at a time')
-  memory.begin()
-  memory.finish(60)
-  t.equal(b.woken, 1)
-  t.equal(memory.heldBytes, 90)
+t.test('a client that stops reading loses the memory of its responses', async (t) => {
+  const fixture = await Fixture.start(t, { memoryBytes: 200_000 })
+  const { responseMemory: pool } = fixture
+  fixture.clusterAnswer = () => cluster('x'.repeat(30_000))
+  const client = await fixture.client(t)
+  client.socket.pause()
+  client.send(...range(2000).map(clusterFrame))
+  await until('the pool is full', () => !pool.hasRoom)
+  t.ok(pool.usedBytes < 240_000, 'no further request starts')
+  await until('the client is disconnected', () => {
+    fixture.stallClock.advance(1000)
+    return fixture.listener.connectionCount === 0
+  })
+  t.strictSame([pool.usedBytes, pool.evictions], [0, 1])
 })
