@@ -92,7 +92,7 @@ export class BatchRuns {
 /** Verifies the runs of a read that starts at `from`. Each buffer of the result may hold several batches. */
 export function verifyRuns(from: Offset, runs: readonly BatchRun[], stored: readonly RunBytes[]): VerifiedRuns {
   const slice = { batches: [] as Buffer[], sizeBytes: 0, nextOffset: from }
-  for (const [index, { spans }] of runs.entries()) {
+  for (const [index, { kind, spans }] of runs.entries()) {
     const buffers = stored[index] as RunBytes
     let current = 0
     let start = 0
@@ -101,6 +101,7 @@ export function verifyRuns(from: Offset, runs: readonly BatchRun[], stored: read
         const bytes = buffers[current]
         const size = page.sizes[i] as number
         const fault =
+kind === 'listed' && bytes !== undefined && bytes.length !== size ? `the batch has ${bytes.length} bytes instead of ${size}` :
           bytes === undefined || start + size > bytes.length
             ? 'the batch is missing'
             : checkBatchAt(bytes, start, size, page.bases[i] as Offset, page.epochs[i] as LeaderEpoch)

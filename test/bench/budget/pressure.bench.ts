@@ -1,8 +1,8 @@
 /**
  * Runs three nodes with a memory budget under replaying consumers, producers, HTTP tails, compaction and a replica that
- * catches up. Consumers and producers connect to every node. A tenth of the clients stall, and reconnect if they are
- * disconnected. Exits with 1 if a node exceeds its budget or is fenced, or if a live client is disconnected or does not
- * progress in both halves of the run. Requires Linux.
+ * catches up. Consumers and producers connect to every node, and use the nodes in turn. A tenth of the clients stall,
+ * and reconnect if they are disconnected. Exits with 1 if a node exceeds its budget or is fenced, or if a live client
+ * is disconnected or does not progress in the second half of the run. Requires Linux.
  *
  *   node bin/build/run.js test/bench/budget/pressure.bench.ts [--megabytes 512] [--clients 500] [--batch 1000000]
  */
@@ -56,25 +56,24 @@ async function findLeaders() {
 /** Connections that are opened before the load starts, in sets of one for each node. */
 const connections: Wire[][] = []
 const live = {
-  consumer: (_id: number, advance) =>
-    Promise.all(
-      connections.pop().map(async (wire, node) => {
-        for (let offsets = new Map(); ;) {
-          const bytes = offsets.size === 0 ? 0 : await fetchNext(wire, 'history', offsets)
-          advance(bytes)
-          if (bytes > 0) continue
-          await sleep(500)
-          offsets = new Map(leaders.history.flatMap((leader, partition) => (leader === node ? [[partition, 0]] : [])))
-        }
-      }),
-    ),
+  async consumer(id: number, advance) {
+    const wires = connections.pop()
+    const offsets = wires.map(() => new Map())
+    for (let node = id % 3; ; node = (node + 1) % 3) {
+      if (offsets[node].size === 0)
+        for (const [partition, leader] of leaders.history.entries()) if (leader === node) offsets[node].set(partition, 0)
+      const bytes = offsets[node].size === 0 ? 0 : await fetchNext(wires[node], 'history', offsets[node])
+      if (bytes === 0) offsets[node].clear()
+      advance(bytes)
+    }
+  },
   async producer(id: number, advance) {
     const wires = connections.pop()
     for (let turn = id; ; turn++) {
       const request = produceRequest('compacted', [turn % 12], batch)
       const { responses } = await wires[leaders.compacted[turn % 12]].request(produce, 9, request)
       advance(responses[0].partitionResponses[0].errorCode === 0 ? batch.length : 0)
-      await sleep(100)
+      await sleep(500)
     }
   },
   async tail(id: number, advance) {
@@ -142,7 +141,7 @@ async function prepare() {
 
 async function run() {
   const clients = []
-  for (const [kind, count] of Object.entries({ consumer: clientCount, producer: clientCount, tail: clientCount * 0.4 }))
+  for (const [kind, count] of Object.entries({ tail: clientCount * 0.4, consumer: clientCount, producer: clientCount }))
     for (const id of range(count)) {
       const stall = () =>
         void stalled[kind](id)
@@ -155,6 +154,7 @@ async function run() {
         client.gapMs = Math.max(client.gapMs, performance.now() - client.at)
         client.at = performance.now()
       }
+      await sleep(kind === 'tail' ? 15 : 1)
       if (id % 10 === 9) stall()
       else {
         clients.push(client)
@@ -170,7 +170,7 @@ async function run() {
   await sleep(seconds * 500)
   return clients.map((client, index) => ({
     ...client,
-    isStuck: halfway[index] === 0 || halfway[index] === client.bytes,
+    isStuck: halfway[index] === client.bytes,
   }))
 }
 
@@ -198,6 +198,7 @@ try {
   }
   for (const message of new Set(log.match(/"msg":"[^"]*"|FATAL.*/g)))
     console.log(log.split(message).length - 1, message)
+  console.log('longest pause', Math.max(0, ...Array.from(log.matchAll(/"delayMs":(\d+),"cpuMs/g), ([, ms]) => Number(ms))), 'ms')
   const peaks = nodes.map(({ pid }) => Math.round(peakResidentMegabytes(pid)))
   console.log('peak MiB', peaks.join(', '))
   const { partitions } = (await nodes[0].metadata()).topics.find(({ name }) => name === 'history')

@@ -33,7 +33,7 @@ async function write(topic: string, batchBytes: number, bytes: number) {
 
 async function compare(title: string, topic: string, repeats: number) {
   const rounds = nodes.map(() => [])
-  for (const _round of range(7))
+  for (const _round of range(5))
     for (const [index, { pid }] of nodes.entries()) {
       const [before, began] = [cpuSeconds(pid), performance.now()]
       let bytes = 0
@@ -42,21 +42,21 @@ async function compare(title: string, topic: string, repeats: number) {
           bytes += await fetchNext(wires[index], topic, offsets)
       rounds[index].push([((cpuSeconds(pid) - before) * 1e9) / bytes, bytes / 1000 / (performance.now() - began)])
     }
-  const median = (values, column: number) => values.map((row) => row[column]).sort((a, b) => a - b)[3]
+  const median = (values, column: number) => values.map((row) => row[column]).sort((a, b) => a - b)[2]
   const cells = rounds.map((values) => `${median(values, 0).toFixed(2)} CPU s/GB, ${median(values, 1).toFixed(0)} MB/s`)
   console.log(`| ${title} | ${cells.join(' | ')} |`)
 }
 
 try {
   console.log(`| batches | ${programs.join(' | ')} |`)
-  await write('tiny', 20, 25e6)
+  await write('tiny', 20, 20e6)
   await compare('single records in the journal', 'tiny', 1)
   // These writes fill the journal, which starts the drain.
   await write('medium', 4000, 150e6)
   await write('large', 1e6, 150e6)
   await sleep(3000)
-  await compare('single records in segment files', 'tiny', 2)
-  await compare('4 KB', 'medium', 2)
+  await compare('single records in segment files', 'tiny', 1)
+  await compare('4 KB', 'medium', 1)
   await compare('1 MB', 'large', 4)
 } finally {
   for (const node of nodes) await node.kill().then(() => removeFolder(node.dataDir))
