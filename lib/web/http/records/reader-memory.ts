@@ -30,8 +30,11 @@ export class ReaderMemory implements FetchGate {
   readonly #held: MemoryAccount
   /** The brokers whose last response was empty and immediate. */
   readonly #idle = new Set<NodeId>()
-  /** The fetches that wait for the delivery of earlier records, or undefined if all records are delivered. */
-  #blocked: (() => void)[] | undefined
+  #hasRecords = false
+  /** The fetch that is queued or in flight, unless it is a long poll. A reader has one place in the pool's queue. */
+  #current: MemoryAccount | undefined
+  /** The fetches that wait for that fetch, or for the delivery of its records. */
+  readonly #blocked: (() => void)[] = []
   #largestBytes = fetchBytes
   #isClosed = false
 
@@ -48,26 +51,34 @@ export class ReaderMemory implements FetchGate {
   ): Promise<T> {
     const pool = this.#pool
     if (this.#idle.delete(broker)) await delay(this.#clock, pollMs)
-    while (this.#blocked !== undefined) await new Promise<void>((resolve) => this.#blocked?.push(resolve))
-    const account = new MemoryAccount(waitingForBroker)
+    while (this.#hasRecords || this.#current !== undefined) await new Promise<void>((resolve) => this.#blocked.push(resolve))
+    const account = (this.#current = new MemoryAccount(waitingForBroker))
     const reserve = (): void => pool.set(account, copies * this.#largestBytes)
     if (pool.hasRoom) reserve()
     else await new Promise<void>((resolve) => pool.wait(account, () => resolve(reserve())))
     try {
       const freeBytes = pool.waitingCount > 0 ? 0 : pool.limitBytes - pool.usedBytes
       const maxWaitMs = 2 * freeBytes >= pool.limitBytes ? wanted.maxWaitMs : 0
+      if (maxWaitMs > 0) this.#endTurn(account)
       const response = await send({ maxWaitMs, maxBytes: freeBytes >= plentyBytes ? fetchBytes : smallFetchBytes })
       if (!this.#hold(response) && maxWaitMs === 0) this.#idle.add(broker)
       return response
     } finally {
       pool.set(account, 0)
+      this.#endTurn(account)
     }
   }
 
   drained(): void {
     this.#pool.set(this.#held, 0)
-    for (const resume of this.#blocked ?? []) resume()
-    this.#blocked = undefined
+    this.#hasRecords = false
+    this.#endTurn(undefined)
+  }
+
+  #endTurn(account: MemoryAccount | undefined): void {
+    if (this.#current !== account) return
+    this.#current = undefined
+    for (const resume of this.#blocked.splice(0)) resume()
   }
 
   /** Drops the records that are not delivered. They are fetched again when the reader asks for more. */
@@ -90,7 +101,7 @@ export class ReaderMemory implements FetchGate {
       this.#largestBytes = Math.max(this.#largestBytes, records.length)
     }
     if (bytes === 0) return false
-    this.#blocked ??= []
+    this.#hasRecords = true
     this.#pool.set(this.#held, this.#held.bytes + bytes)
     return true
   }
