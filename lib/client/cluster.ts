@@ -5,7 +5,7 @@
 import { setMaxListeners } from 'node:events'
 import { type Address, formatAddress } from '../common/address.ts'
 import { backoffMs } from '../common/backoff.ts'
-import { messageOf, errorName, type ErrorName } from '../common/errors.ts'
+import { errorName, type ErrorName } from '../common/errors.ts'
 import type { LeaderEpoch, Millis, NodeId, TopicId } from '../common/ids.ts'
 import { zeroUuid } from '../common/ids.ts'
 import { version } from '../common/version.ts'
@@ -18,6 +18,7 @@ import { firstResponse } from './hedged-request.ts'
 import type { ClientDeps } from './deps.ts'
 import { leaderCheckMs, withWatch } from './time-limit.ts'
 import { DeletedTopics } from './deleted-topics.ts'
+import { unreachable } from './unreachable.ts'
 
 /** Connection, retry and metadata settings. See `defaultClusterOptions` for the defaults. */
 export interface ClusterOptions extends ConnectionOptions {
@@ -460,17 +461,6 @@ function newerOf(cached: TopicInfo | undefined, info: TopicInfo): TopicInfo {
       : partition
   })
   return { ...info, partitions }
-}
-
-/** Combines connection failures into one error. Any other kind of error is returned unchanged. */
-function unreachable(failures: readonly unknown[]): unknown {
-  const [first] = failures
-  const plain = failures.find(
-    (failure) => !(failure instanceof ClientError) || failure.kind === 'stopped' || failure.kind === 'handshake',
-  )
-  if (plain !== undefined || failures.length === 1) return plain ?? first
-  const reasons = failures.map((failure) => `  ${messageOf(failure)}`)
-  return new ClientError('connect', `None of ${failures.length} brokers can be reached:\n${reasons.join('\n')}`, first)
 }
 
 function viewOf(response: ResponseOf<typeof metadataApi>, answeredBy: string): MetadataView {

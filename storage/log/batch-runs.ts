@@ -101,10 +101,11 @@ export function verifyRuns(from: Offset, runs: readonly BatchRun[], stored: read
         const bytes = buffers[current]
         const size = page.sizes[i] as number
         const fault =
-kind === 'listed' && bytes !== undefined && bytes.length !== size ? `the batch has ${bytes.length} bytes instead of ${size}` :
-          bytes === undefined || start + size > bytes.length
-            ? 'the batch is missing'
-            : checkBatchAt(bytes, start, size, page.bases[i] as Offset, page.epochs[i] as LeaderEpoch)
+          kind === 'listed' && bytes !== undefined && bytes.length !== size
+            ? `the batch has ${bytes.length} bytes instead of ${size}`
+            : bytes === undefined || start + size > bytes.length
+              ? 'the batch is missing'
+              : checkBatchAt(bytes, start, size, page.bases[i] as Offset, page.epochs[i] as LeaderEpoch)
         if (fault !== undefined) {
           if (start > 0) slice.batches.push(viewOf(bytes as Buffer, 0, start))
           return { slice, damage: { from: page.bases[i] as Offset, to: page.ends[i] as Offset, fault } }

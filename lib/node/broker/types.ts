@@ -12,6 +12,7 @@ import type { JoinMode } from './transactions/joins.ts'
 import type { WriteMarkers } from './transactions/types.ts'
 import type { LocalTransactionCoordinator } from './transactions/transaction-coordinator.ts'
 import type { Backups } from './backup/backups.ts'
+import type { ReadMemory } from './fetch/read-memory.ts'
 
 /** One partition of a Produce request. */
 export interface ProducePartition {
@@ -91,16 +92,6 @@ export interface FetchRequest {
   readonly partitions: readonly FetchPartition[]
   /** Undefined for the node's internal reads, which never wait for clients. */
   readonly memory?: ReadMemory | undefined
-}
-
-/** The memory for the records of one response. A reservation ends with its request at the latest. */
-export interface ReadMemory {
-  /**
-   * Replaces the reservation, and returns the size limit for the reads, which may be below `wantedBytes`. The first
-   * batch may exceed that limit (KIP-74), so `batchBytes` is its largest expected size.
-   */
-  reserve(wantedBytes: number, batchBytes?: number): number | Promise<number>
-  release(): void
 }
 
 /** The result for one partition. */

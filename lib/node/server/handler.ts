@@ -8,7 +8,7 @@ import type { Clock, Logger, Random } from '../../common/deps.ts'
 import type { LogLevels } from '../../common/log-levels.ts'
 import type { Later } from '../../io/later.ts'
 import type { Turns } from '../../io/turns.ts'
-import type { Broker, ReadMemory } from '../broker/types.ts'
+import type { Broker } from '../broker/types.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import type { ApiSchema, Decoded, Encodable, Fields } from '../../protocol/schema.ts'
 import type { Quorum } from '../quorum/types.ts'
@@ -21,6 +21,7 @@ import type { ClusterEvents } from './monitoring/cluster-events.ts'
 import type { Trends } from './monitoring/trends.ts'
 import type { TrafficHistory } from './monitoring/traffic-history.ts'
 import type { LineageEpoch, StoreLayout } from '../../../storage/types.ts'
+import type { ReadMemory } from '../broker/fetch/read-memory.ts'
 
 /** The client that sent a request, and its connection. */
 export interface RequestContext {

@@ -111,7 +111,7 @@ try {
     await node.kill()
     const [offsets] = await Promise.all([admin.listGroupOffsets('billing-0'), transact(0, 0)])
     waitsMs.push(Math.round(performance.now() - began))
-    if (offsets.filter(({ offset }) => offset === commits).length !== 10) throw new Error('offsets were lost')
+    if (offsets.filter(({ nextOffset }) => nextOffset === commits).length !== 10) throw new Error('offsets were lost')
     console.log(`Clients continued ${waitsMs.at(-1)} ms after the leader of ${topic} was killed.`)
     await node.start()
     await until('the node is in sync', async () => (await partitionOf('__transaction_state')).isrNodes.length === 3)

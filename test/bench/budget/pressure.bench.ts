@@ -2,7 +2,7 @@
  * Runs three nodes with a memory budget under replaying consumers, producers, HTTP tails, compaction and a replica that
  * catches up. Consumers and producers connect to every node, and use the nodes in turn. A tenth of the clients stall,
  * and reconnect if they are disconnected. Exits with 1 if a node exceeds its budget or is fenced, or if a live client
- * is disconnected or does not progress in the second half of the run. Requires Linux.
+ * fails or does not progress in the second half of the run. Requires Linux.
  *
  *   node bin/build/run.js test/bench/budget/pressure.bench.ts [--megabytes 512] [--clients 500] [--batch 1000000]
  */
@@ -22,7 +22,7 @@ import { range } from '../../support/range.ts'
 import { Wire } from '../../support/wire.ts'
 import { batchOf, fetchNext, fetchRequest, fill, produceRequest } from './logs.ts'
 
-const defaults = { megabytes: 512, clients: 500, batch: 1_000_000, seconds: 60 }
+const defaults = { megabytes: 512, clients: 500, batch: 1_000_000, seconds: 120 }
 const { values } = parseArgs({
   options: Object.fromEntries(Object.keys(defaults).map((name) => [name, { type: 'string' }])),
 })
@@ -55,14 +55,27 @@ async function findLeaders() {
 
 /** Connections that are opened before the load starts, in sets of one for each node. */
 const connections: Wire[][] = []
+let reconnects = 0
+
+/** Returns 0 and reconnects after a disconnect, which a broker also causes when it hands over for a slow disk. */
+function send(wires: Wire[], node: number, request) {
+  return request(wires[node]).catch(async (error) => {
+    if (!wires[node].socket.destroyed) throw error
+    reconnects++
+    wires[node] = await connect(node)
+    return 0
+  })
+}
+
 const live = {
   async consumer(id: number, advance) {
     const wires = connections.pop()
     const offsets = wires.map(() => new Map())
     for (let node = id % 3; ; node = (node + 1) % 3) {
       if (offsets[node].size === 0)
-        for (const [partition, leader] of leaders.history.entries()) if (leader === node) offsets[node].set(partition, 0)
-      const bytes = offsets[node].size === 0 ? 0 : await fetchNext(wires[node], 'history', offsets[node])
+        for (const [partition, leader] of leaders.history.entries())
+          if (leader === node) offsets[node].set(partition, 0)
+      const bytes = offsets[node].size === 0 ? 0 : await send(wires, node, (wire) => fetchNext(wire, 'history', offsets[node]))
       if (bytes === 0) offsets[node].clear()
       advance(bytes)
     }
@@ -71,8 +84,8 @@ const live = {
     const wires = connections.pop()
     for (let turn = id; ; turn++) {
       const request = produceRequest('compacted', [turn % 12], batch)
-      const { responses } = await wires[leaders.compacted[turn % 12]].request(produce, 9, request)
-      advance(responses[0].partitionResponses[0].errorCode === 0 ? batch.length : 0)
+      const response = await send(wires, leaders.compacted[turn % 12], (wire) => wire.request(produce, 9, request))
+      advance(response.responses?.[0].partitionResponses[0].errorCode === 0 ? batch.length : 0)
       await sleep(500)
     }
   },
@@ -198,13 +211,17 @@ try {
   }
   for (const message of new Set(log.match(/"msg":"[^"]*"|FATAL.*/g)))
     console.log(log.split(message).length - 1, message)
-  console.log('longest pause', Math.max(0, ...Array.from(log.matchAll(/"delayMs":(\d+),"cpuMs/g), ([, ms]) => Number(ms))), 'ms')
+  console.log(
+    'longest pause',
+    Math.max(0, ...Array.from(log.matchAll(/"delayMs":(\d+),"cpuMs/g), ([, ms]) => Number(ms))),
+    'ms',
+  )
   const peaks = nodes.map(({ pid }) => Math.round(peakResidentMegabytes(pid)))
   console.log('peak MiB', peaks.join(', '))
   const { partitions } = (await nodes[0].metadata()).topics.find(({ name }) => name === 'history')
   const caughtUp = partitions.filter(({ isrNodes }) => isrNodes.length === 3).length
   const [fenced, compactions] = [count(/"msg":"[^"]*\bfenc/g), count(/log compacted/g)]
-  console.log(JSON.stringify({ fenced, compactions, caughtUp }))
+  console.log(JSON.stringify({ fenced, compactions, caughtUp, reconnects }))
   isOk = Math.max(...peaks) < megabytes && fenced === 0 && compactions > 0 && caughtUp === 12
   isOk &&= clients.every(({ isStuck, error }) => !isStuck && error === undefined)
 } finally {

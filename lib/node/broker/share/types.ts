@@ -12,7 +12,7 @@ import type { AcquiredRange, DeliveryRules } from '../../coordinator/share/deliv
 import type { Acknowledgement, Refusal } from '../../coordinator/share/delivery/delivery-state.ts'
 import type { StateRequest, StateResponse } from '../../coordinator/share/state/requests.ts'
 import type { ShareState } from '../../coordinator/share/state/share-state.ts'
-import type { ReadMemory } from '../types.ts'
+import type { ReadMemory } from '../fetch/read-memory.ts'
 
 /** The topic that stores the progress of share groups. */
 export const shareStateTopic = '__share_group_state'

@@ -1,6 +1,6 @@
 /** Accounts for the memory of a connection's responses, from before their records are read until they are sent. */
 import { MemoryAccount, type MemoryHolder, type MemoryPool } from '../../../io/memory-pool.ts'
-import type { ReadMemory } from '../../broker/types.ts'
+import type { ReadMemory } from '../../broker/fetch/read-memory.ts'
 
 /** A read gets at most this fraction of the free memory, so responses become smaller before any of them must wait. */
 const freeShare = 1 / 8
@@ -30,7 +30,9 @@ export class ResponseMemory implements ReadMemory {
     if (this.#pool.hasRoom) return this.#grant(wantedBytes, batchBytes)
     // HTTP readers ask for little. They have already waited for memory once, and hold it while they wait here.
     const queue = wantedBytes < minGrantBytes ? 'express' : 'normal'
-    return new Promise((resolve) => this.#pool.wait(this.#account, () => resolve(this.#grant(wantedBytes, batchBytes)), queue))
+    return new Promise((resolve) =>
+      this.#pool.wait(this.#account, () => resolve(this.#grant(wantedBytes, batchBytes)), queue),
+    )
   }
 
   /** Ends the reservation. A pending `reserve` never resolves. */

@@ -51,7 +51,8 @@ export class ReaderMemory implements FetchGate {
   ): Promise<T> {
     const pool = this.#pool
     if (this.#idle.delete(broker)) await delay(this.#clock, pollMs)
-    while (this.#hasRecords || this.#current !== undefined) await new Promise<void>((resolve) => this.#blocked.push(resolve))
+    while (this.#hasRecords || this.#current !== undefined)
+      await new Promise<void>((resolve) => this.#blocked.push(resolve))
     const account = (this.#current = new MemoryAccount(waitingForBroker))
     const reserve = (): void => pool.set(account, copies * this.#largestBytes)
     if (pool.hasRoom) reserve()
