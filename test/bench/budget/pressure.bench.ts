@@ -75,7 +75,8 @@ const live = {
       if (offsets[node].size === 0)
         for (const [partition, leader] of leaders.history.entries())
           if (leader === node) offsets[node].set(partition, 0)
-      const bytes = offsets[node].size === 0 ? 0 : await send(wires, node, (wire) => fetchNext(wire, 'history', offsets[node]))
+      const bytes =
+        offsets[node].size === 0 ? 0 : await send(wires, node, (wire) => fetchNext(wire, 'history', offsets[node]))
       if (bytes === 0) offsets[node].clear()
       advance(bytes)
     }
