@@ -10,6 +10,8 @@ import { RequestMemory } from '../server/network/request-memory.ts'
 
 /** The memory of Node.js, the code and the buffers of replication, which no client can take. */
 const baseBytes = 160 << 20
+/** The default budget of a node inside another program, such as a test, which must not depend on the machine. */
+const embeddedBytes = 4 * 2 ** 30
 const minDividedBytes = 32 << 20
 /** More memory would not make these shares faster. */
 const maxResponseBytes = 128 << 20
@@ -30,17 +32,12 @@ export interface NodeBudget {
   readonly sockets: SocketBudget
 }
 
-/** Returns the memory that the whole node may use. */
-function memoryBytesOf(config: BrokerConfig): number {
-  return config['samsa.memory.bytes'] ?? memoryLimitBytes()
-}
-
 /**
  * Divides about half of the memory above `baseBytes`. The rest is left for the heap, and for garbage that has not been
  * collected yet. A config that is set explicitly replaces its share.
  */
-export function memoryShares(config: BrokerConfig): MemoryShares {
-  const unit = Math.floor(Math.max(minDividedBytes, memoryBytesOf(config) - baseBytes) / 16)
+export function memoryShares(config: BrokerConfig, totalBytes: number): MemoryShares {
+  const unit = Math.floor(Math.max(minDividedBytes, totalBytes - baseBytes) / 16)
   const configured = (name: 'samsa.tail.cache.bytes' | 'log.cleaner.dedupe.buffer.size'): number =>
     config[explicit].has(name) ? config[name] : Math.min(config[name], unit)
   const requests = config['queued.max.request.bytes']
@@ -55,11 +52,15 @@ export function memoryShares(config: BrokerConfig): MemoryShares {
 }
 
 /** Creates the budget of a node. `clock` is its running clock. */
-export function nodeBudget(config: BrokerConfig, clock: Clock): NodeBudget {
-  const shares = memoryShares(config)
+export function nodeBudget(
+  { config, ownsProcess = false }: { readonly config: BrokerConfig; readonly ownsProcess?: boolean },
+  clock: Clock,
+): NodeBudget {
+  const totalBytes = config['samsa.memory.bytes'] ?? (ownsProcess ? memoryLimitBytes() : embeddedBytes)
+  const shares = memoryShares(config, totalBytes)
   const stallMs = config['samsa.connection.stall.timeout.ms']
   return {
-    totalBytes: memoryBytesOf(config),
+    totalBytes,
     shares,
     pools: {
       requests: new RequestMemory(shares.requests, clock, stallMs),

@@ -119,7 +119,7 @@ async function bindPorts(options: NodeOptions, shutdown: ShutdownStack, ports: S
   ports.push(() => faults?.heal('all'))
   const clock = faults === undefined ? ownClock : skewedClock(ownClock, faults)
   const { runningClock, turns } = watchEventLoop(options, clock, ports)
-  const budget = nodeBudget(config, runningClock)
+  const budget = nodeBudget(options, runningClock)
   const listeners = settings.isBroker
     ? await bindListeners(config, { clock, random, logger, turns }, budget)
     : undefined

@@ -164,7 +164,7 @@ t.test('a large budget keeps the earlier defaults, and an explicit config replac
       key,
       { value: String(megabytes * 2 ** 20), where: 'test' },
     ])
-    const shares = memoryShares(resolveConfig(new Map(entries)))
+    const shares = memoryShares(resolveConfig(new Map(entries)), set['samsa.memory.bytes'] * 2 ** 20)
     return [shares.requests, shares.tail_cache, shares.compaction].map((bytes) => bytes / 2 ** 20)
   }
   const explicit = {
