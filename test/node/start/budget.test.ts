@@ -1,5 +1,4 @@
 /** Tests that every reader of a node reserves memory before it reads, and releases it afterwards. */
-import { once } from 'node:events'
 import { connect } from 'node:net'
 import t from 'tap'
 import { Admin, ShareConsumer } from '../../../lib/client/index.ts'
@@ -144,7 +143,8 @@ for (const [name, text] of Object.entries(stalledRequests))
     const socket = connect(httpPort, '127.0.0.1')
     socket.write(text)
     await evictOne()
-    await once(socket.resume(), 'close')
+    socket.resume()
+    await until('the connection is closed', () => socket.destroyed)
     await until('all memory is released', () => pools.http.usedBytes === 0)
     t.equal(pools.http.waitingCount, 0)
   })
