@@ -4,7 +4,7 @@
  */
 import { type Address, formatAddress } from '../common/address.ts'
 import { backoffMs } from '../common/backoff.ts'
-import { messageOf, errorName, type ErrorName } from '../common/errors.ts'
+import { errorName, type ErrorName } from '../common/errors.ts'
 import type { LeaderEpoch, Millis, NodeId, TopicId } from '../common/ids.ts'
 import { zeroUuid } from '../common/ids.ts'
 import { version } from '../common/version.ts'
@@ -17,6 +17,8 @@ import { firstResponse } from './hedged-request.ts'
 import type { ClientDeps } from './deps.ts'
 import { leaderCheckMs, withWatch } from './time-limit.ts'
 import { ConnectionPool } from './connection-pool.ts'
+import { DeletedTopics } from './deleted-topics.ts'
+import { unreachable } from './unreachable.ts'
 
 /** Connection, retry and metadata settings. See `defaultClusterOptions` for the defaults. */
 export interface ClusterOptions extends ConnectionOptions {
@@ -108,6 +110,7 @@ export class Cluster {
   readonly options: ClusterOptions
   readonly deps: ClientDeps
   readonly #pool: ConnectionPool
+  readonly deletedTopics: DeletedTopics
   readonly #topics = new Map<string, CachedTopic>()
   readonly #refreshing = new Map<string, Promise<TopicInfo>>()
   #brokers = new Map<NodeId, BrokerInfo>()
@@ -118,6 +121,7 @@ export class Cluster {
     this.options = { ...defaultClusterOptions, ...options }
     this.deps = deps
     this.#pool = new ConnectionPool(this.options, deps)
+    this.deletedTopics = new DeletedTopics(this.#topics, this.options.metadataMaxAgeMs, (names) => this.metadata(names))
   }
 
   /**
@@ -142,6 +146,7 @@ export class Cluster {
     this.#brokers = new Map(view.brokers.map((broker) => [broker.id, broker]))
     for (const broker of view.brokers) this.#advertised.add(formatAddress(broker))
     const readAt = this.deps.clock.monotonic()
+    const { size } = this.#topics
     for (const info of view.topics) {
       if (info.error !== 'NONE') continue
       this.#topics.set(info.name, {
@@ -150,6 +155,7 @@ export class Cluster {
         answeredBy: view.answeredBy,
       })
     }
+    if (this.#topics.size > size) void this.deletedTopics.evict(readAt)
     return view
   }
 
@@ -416,17 +422,6 @@ function newerOf(cached: TopicInfo | undefined, info: TopicInfo): TopicInfo {
       : partition
   })
   return { ...info, partitions }
-}
-
-/** Combines connection failures into one error. Any other kind of error is returned unchanged. */
-function unreachable(failures: readonly unknown[]): unknown {
-  const [first] = failures
-  const plain = failures.find(
-    (failure) => !(failure instanceof ClientError) || failure.kind === 'stopped' || failure.kind === 'handshake',
-  )
-  if (plain !== undefined || failures.length === 1) return plain ?? first
-  const reasons = failures.map((failure) => `  ${messageOf(failure)}`)
-  return new ClientError('connect', `None of ${failures.length} brokers can be reached:\n${reasons.join('\n')}`, first)
 }
 
 function viewOf(response: ResponseOf<typeof metadataApi>, answeredBy: string): MetadataView {

@@ -12,6 +12,7 @@ import type { JoinMode } from './transactions/joins.ts'
 import type { WriteMarkers } from './transactions/types.ts'
 import type { LocalTransactionCoordinator } from './transactions/transaction-coordinator.ts'
 import type { Backups } from './backup/backups.ts'
+import type { ReadMemory } from './fetch/read-memory.ts'
 
 /** One partition of a Produce request. */
 export interface ProducePartition {
@@ -89,6 +90,8 @@ export interface FetchRequest {
   /** The consumer's client id, or undefined for the node's internal reads. */
   readonly clientId?: string | null
   readonly partitions: readonly FetchPartition[]
+  /** Undefined for the node's internal reads, which never wait for clients. */
+  readonly memory?: ReadMemory | undefined
 }
 
 /** The result for one partition. */
@@ -102,7 +105,7 @@ export interface FetchResult {
   readonly abortedTransactions: readonly { readonly producerId: ProducerId; readonly firstOffset: Offset }[] | undefined
   readonly divergingEpoch: { readonly epoch: LeaderEpoch; readonly endOffset: Offset } | undefined
   readonly preferredReadReplica: NodeId
-  /** The record batches. The caller holds a reference to each pooled buffer, and may release it after use. */
+  /** Buffers of one or more batches. The caller holds a reference to each, and may release it after use. */
   readonly records: readonly Buffer[]
 }
 

@@ -21,6 +21,7 @@ import type { ClusterEvents } from './monitoring/cluster-events.ts'
 import type { Trends } from './monitoring/trends.ts'
 import type { TrafficHistory } from './monitoring/traffic-history.ts'
 import type { LineageEpoch, StoreLayout } from '../../../storage/types.ts'
+import type { ReadMemory } from '../broker/fetch/read-memory.ts'
 
 /** The client that sent a request, and its connection. */
 export interface RequestContext {
@@ -43,6 +44,8 @@ export interface RequestContext {
    * connection have the same signal, which therefore identifies the connection.
    */
   readonly signal: AbortSignal
+  /** The memory that a handler must reserve before it reads records. */
+  readonly memory?: ReadMemory | undefined
   /** Passes references to pooled buffers to the connection, which releases them once it has sent the response. */
   readonly releaseWhenSent?: ((buffers: readonly Buffer[]) => void) | undefined
 }

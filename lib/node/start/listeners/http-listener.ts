@@ -1,5 +1,5 @@
 /** The HTTP listener of a node, from its config. */
-import type { Clock, Logger, Random } from '../../../common/deps.ts'
+import type { Clock, Logger } from '../../../common/deps.ts'
 import { type BrokerConfig, httpListener, type HttpListenerSetting } from '../../../config/resolve.ts'
 import { HttpListener, type Secure } from '../../../web/http/listener.ts'
 import type { HttpServer } from '../../../web/http/server.ts'
@@ -8,7 +8,10 @@ import { TlsAcceptor } from '../../tls/acceptor.ts'
 import { bindHost, bindProblem, endpointFor } from './addresses.ts'
 import { serverTls } from '../security/listener-security.ts'
 import type { LocalNodeView } from '../local-node.ts'
-import type { Turns } from '../../../io/turns.ts'
+import type { NodeContext } from '../context.ts'
+
+/** A record stream connects to several brokers, and must leave sockets for other HTTP requests and Kafka clients. */
+const socketsPerStream = 24
 
 /** A bound listener and its address. */
 export interface BoundHttp {
@@ -23,7 +26,7 @@ export interface BoundHttp {
 export async function bindHttp(
   config: BrokerConfig,
   view: LocalNodeView,
-  deps: { readonly clock: Clock; readonly random: Random; readonly logger: Logger; readonly turns: Turns },
+  { budget, ...deps }: Pick<NodeContext, 'clock' | 'random' | 'logger' | 'turns' | 'budget'>,
   setting: HttpListenerSetting = 'samsa.http.listener',
 ): Promise<BoundHttp | undefined> {
   const address = httpListener(config, setting)
@@ -33,15 +36,21 @@ export async function bindHttp(
       import('../../../web/http/server.ts'),
       import('../security/http-access.ts'),
     ])
-    const { connect, ...access } = httpAccess(config, view, deps)
+    const { connect, ...access } = httpAccess(config, view, deps, budget.sockets)
     const allowedHosts = [...config['samsa.http.allowed.hosts'], address.host]
     const allowedOrigins = config['samsa.http.allowed.origins']
     const isRegistryOnly = setting === 'samsa.schema.registry.listener'
     const options = { ...access, isRegistryOnly, bootstrap: () => view.bootstrap(), allowedHosts, allowedOrigins }
     const connectUrl = config['samsa.http.connect.url'] || undefined
-    return new HttpServer({ ...options, connectUrl }, { ...deps, connect })
+    const streamSlots = { free: Math.ceil(budget.sockets.limit / socketsPerStream) }
+    return new HttpServer({ ...options, connectUrl }, { ...deps, connect, memory: budget.pools.http, streamSlots })
   }
-  const listener = new HttpListener(load, deps.logger, address.name === 'HTTPS' ? secure(config, deps) : undefined)
+  const listener = new HttpListener(
+    load,
+    deps.logger,
+    address.name === 'HTTPS' ? secure(config, deps) : undefined,
+    budget.sockets,
+  )
   try {
     const port = await listener.bind({ host: bindHost(address.host), port: address.port })
     return { endpoint: endpointFor(address, port, []), stop: () => listener.stop() }
