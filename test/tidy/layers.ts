@@ -132,7 +132,13 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/tools/chaos',
     'lib/tools/local-cluster',
   ],
-  'lib/tools/dump': ['lib/common', 'lib/client', 'lib/tools/common', 'lib/tools/topics-file'],
+  'lib/tools/dump': [
+    'lib/common',
+    'lib/platform/durable-files.ts',
+    'lib/client',
+    'lib/tools/common',
+    'lib/tools/topics-file',
+  ],
   'lib/tools/kafka-env': ['lib/common', 'lib/config'],
   'lib/tools/backup': ['lib/common', 'lib/io', 'lib/platform', 'lib/protocol', 'lib/client', 'lib/tools/common'],
   'lib/tools/mirror': [
@@ -156,7 +162,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   ],
   'lib/tools/connect': [
     'lib/common',
-    'lib/platform/files.ts', // the file sink syncs its directory
+    'lib/platform/durable-files.ts',
     'lib/io/delay.ts',
     'lib/schema',
     'lib/config',
@@ -191,6 +197,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/common',
     'lib/client',
     'lib/protocol/murmur2.ts',
+    'lib/platform/durable-files.ts',
     'storage/leveldb/database.ts', // state on disk
     'storage/types.ts',
   ],

@@ -24,6 +24,7 @@ import {
   width,
 } from './rules.ts'
 import { filesBelow, parse, readSources } from './source-tree.ts'
+import { durableWrites } from './durable-writes.ts'
 
 const sources = readSources()
 const manifest = JSON.parse(readFileSync('package.json', 'utf8')) as {
@@ -44,6 +45,7 @@ const rules: Readonly<Record<string, Rule>> = {
   'only lib/platform depends on the operating system': portability,
   'packages are imported only in their allowed folders': packages(dependencies),
   'files have a header, and are within the line limit': fileSize,
+  'commands and tools write files durably': durableWrites,
   'functions are short': functionSize,
   'only the listed index files re-export': barrels,
   'every file is used': reachable(Object.values(manifest.scripts)),
@@ -139,4 +141,17 @@ t.test('dependencies have exact versions', (t) => {
     for (const [name, version] of Object.entries(group)) assertMatch(t, version, /^(npm:\S+@)?\d+\.\d+\.\d+$/, name)
   }
   t.end()
+})
+
+t.test('the rule for durable writes detects each way to write', async (t) => {
+  const samples = [
+    "import { writeFile } from 'node:fs/promises'",
+    "import { renameSync } from 'node:fs'",
+    "open(path, 'wx')",
+    "open(path, 'r')",
+  ]
+  t.strictSame(
+    samples.map((text) => durableWrites([parse('lib/tools/a.ts', text)]).length),
+    [1, 1, 1, 0],
+  )
 })

@@ -1,10 +1,11 @@
 /** Reads and writes dump files and pipes. Compression is chosen by file extension, and detected by magic bytes. */
-import { createReadStream, createWriteStream } from 'node:fs'
+import { createReadStream, createWriteStream, fstatSync } from 'node:fs'
 import { PassThrough, type Transform, type Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import * as zlib from 'node:zlib'
 import { readFailure, systemCode, usageFailure, writeFailure } from '../common/failure.ts'
 import { inputName } from '../common/input.ts'
+import { flushPath, flushDescriptor } from '../../platform/durable-files.ts'
 
 /** The Zstandard functions that node:zlib has had since Node.js 22.15. */
 interface NodeZstd {
@@ -25,6 +26,11 @@ export async function writeChunks(chunks: AsyncIterable<Buffer>, file: string): 
   } catch (error) {
     throw error === failure && systemCode(error) !== undefined ? writeFailure(file, error) : error
   }
+  // The shell may have redirected standard output to a file.
+  const flushing = !isStandard ? flushPath(file) : fstatSync(1).isFile() ? flushDescriptor(1) : undefined
+  await flushing?.catch((error: unknown) => {
+    throw writeFailure(file, error)
+  })
 }
 
 function compressor(file: string): Transform {

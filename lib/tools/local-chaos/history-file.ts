@@ -1,9 +1,10 @@
 /** Histories of chaos runs: one file of JSON lines per run, in a folder of the cluster's directory. */
 import { createReadStream, createWriteStream, type WriteStream } from 'node:fs'
-import { mkdir, readdir, rm } from 'node:fs/promises'
+import { readdir, rm } from 'node:fs/promises'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { createDirectory, flushPath } from '../../platform/durable-files.ts'
 
 /** Returns the folder that contains the histories. */
 export function historiesPath(dir: string): string {
@@ -29,7 +30,7 @@ export class HistoryFile {
   /** Creates the history file for a run that starts at `now`, and deletes the oldest files if there are too many. */
   static async create(dir: string, seed: number, now: Date): Promise<HistoryFile> {
     const folder = historiesPath(dir)
-    await mkdir(folder, { recursive: true })
+    await createDirectory(folder)
     const existing = (await readdir(folder)).filter((name) => /^\d{8}T\d{6}-seed-\d+\.jsonl$/.test(name)).sort()
     for (const name of existing.slice(0, Math.max(0, existing.length - maxHistories + 1)))
       await rm(join(folder, name), { force: true })
@@ -49,6 +50,7 @@ export class HistoryFile {
     if (this.#failure === undefined && !this.#stream.writableFinished)
       await Promise.race([once(this.#stream, 'finish'), once(this.#stream, 'close')])
     if (this.#failure !== undefined) throw this.#failure
+    await flushPath(this.path)
   }
 
   #write(): void {

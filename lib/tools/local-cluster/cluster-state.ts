@@ -1,14 +1,15 @@
 /** The state of a local cluster, which `samsa up` keeps in cluster.json. */
-import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { readFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { formatAddress } from '../../common/address.ts'
 import { exit, Failure, isMissing, writeFailure } from '../common/failure.ts'
-import { removePath, renamePath, restrictToOwner } from '../../platform/files.ts'
+import { removePath } from '../../platform/files.ts'
 import { dataPath, dirFlag, statePath } from './cluster-files.ts'
 import type { FolderIdentity } from './folder-identity.ts'
 import { runningNodesIn } from './processes.ts'
 import type { StartedBuild } from './builds.ts'
 import { recordPorts } from './port-reservations.ts'
+import { createDirectory, writeDurably } from '../../platform/durable-files.ts'
 
 /** A node, as `--json` prints it. */
 export interface NodeEntry {
@@ -83,6 +84,10 @@ export async function readState(dir: string): Promise<ClusterState | undefined> 
     if (isMissing(error)) return undefined
     throw error
   }
+  if (isBlank(text))
+    throw new Failure(exit.failed, `${statePath(dir)} is empty, probably because of a power loss.`, {
+      advice: `"samsa up${dirFlag(dir)}" rebuilds it from the data of the nodes.`,
+    })
   try {
     const state = JSON.parse(text) as ClusterState
     if (state.version === 2 && Array.isArray(state.nodes)) return await withMissingPids(locatedIn(resolve(dir), state))
@@ -93,6 +98,11 @@ export async function readState(dir: string): Promise<ClusterState | undefined> 
     advice:
       'It may have been written by another release. Remove it if none of its nodes is running, or use another --dir.',
   })
+}
+
+/** Whether a file's content was never flushed before a power loss, which leaves nothing or only zeros. */
+export function isBlank(text: string | undefined): boolean {
+  return text?.replaceAll('\0', '') === ''
 }
 
 /** Rebases the stored paths on `dir`, because the directory may have been moved. */
@@ -134,21 +144,16 @@ export function requireNode({ dir, nodes }: ClusterState, id: number): NodeState
 
 /** Writes the state. The caller holds the directory lock. Throws Failure. */
 export async function writeState(state: ClusterState): Promise<void> {
-  await mkdir(state.dir, { recursive: true })
+  await createDirectory(state.dir)
   await writeAtomically(statePath(state.dir), `${JSON.stringify(state, undefined, 2)}\n`)
   await recordPorts(state.dir, state.nodes)
 }
 
-/** Replaces a file atomically. Hard links to the old file, as in a backup, keep the old content. Throws Failure. */
-export async function writeAtomically(path: string, text: string, mode = 0o666): Promise<void> {
-  try {
-    await writeFile(`${path}.new`, text, { mode })
-    if ((mode & 0o077) === 0) await restrictToOwner(`${path}.new`)
-    await renamePath(`${path}.new`, path)
-  } catch (error) {
-    await rm(`${path}.new`, { force: true }).catch(() => undefined)
+/** Like `writeDurably`, but throws Failure. */
+export async function writeAtomically(path: string, text: string, mode?: number): Promise<void> {
+  await writeDurably(path, text, mode).catch((error: unknown) => {
     throw writeFailure(path, error)
-  }
+  })
 }
 
 /** Deletes the state file. */

@@ -1,5 +1,5 @@
 /** Locks a cluster directory, so that concurrent commands cannot start a node twice or overwrite the state. */
-import { mkdir, readFile, readlink, rmdir } from 'node:fs/promises'
+import { readFile, readlink, rmdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { messageOf } from '../../common/errors.ts'
@@ -7,6 +7,8 @@ import { type ClusterState, readState, writeState } from './cluster-state.ts'
 import { systemCode, Failure, exit, writeFailure } from '../common/failure.ts'
 import { createLock, removePath } from '../../platform/files.ts'
 import { processExists } from '../../platform/process-table.ts'
+import { createDirectory } from '../../platform/durable-files.ts'
+import { bootIdentity, isSameBoot } from '../../platform/boot-id.ts'
 
 /** Path of the lock file. */
 export function lockPath(dir: string): string {
@@ -16,15 +18,16 @@ export function lockPath(dir: string): string {
 /** Runs `work` with the lock on `dir`, an absolute path. Throws Failure if another command holds it for too long. */
 export async function withDirectoryLock<T>(dir: string, work: () => Promise<T>): Promise<T> {
   const path = lockPath(dir)
-  const created = await mkdir(dir, { recursive: true }).catch((error: unknown) => {
+  const created = await createDirectory(dir).catch((error: unknown) => {
     throw new Failure(exit.failed, `cannot create the directory ${dir}: ${messageOf(error)}`, {
       advice: 'Choose another directory with --dir.',
       cause: error,
     })
   })
+  const boot = await bootIdentity()
   for (let attempt = 0; ; attempt++) {
     try {
-      await createLock(path, String(process.pid))
+      await createLock(path, [process.pid, boot ?? []].flat().join('@'))
       break
     } catch (error) {
       const code = systemCode(error)
@@ -36,8 +39,11 @@ export async function withDirectoryLock<T>(dir: string, work: () => Promise<T>):
         .catch(() => undefined)
       // The lock was just released. Removing it now could remove the next holder's lock.
       if (text === undefined) continue
-      const holder = Number(text)
-      const alive = holder > 0 && processExists(holder)
+      const [pid, holderBoot] = text.split('@')
+      const holder = Number(pid)
+      // After a power loss, an unrelated process may have the pid of the holder.
+      const hasRebooted = boot !== undefined && holderBoot !== undefined && !isSameBoot(boot, holderBoot)
+      const alive = !hasRebooted && holder > 0 && processExists(holder)
       // A lock that is a regular file is briefly empty, so wait a few attempts before breaking the lock.
       if (!alive && attempt > 3) await removePath(path, { force: true })
       else if (attempt > 1200)

@@ -14,7 +14,7 @@ type InitialVoter = NonNullable<NodeOptions['initialVoters']>[number]
 export const peerListener = 'CONTROLLER'
 
 /** Keys that `samsa up` sets itself. */
-const reservedKeys: ReadonlySet<string> = new Set([
+export const reservedKeys: ReadonlySet<string> = new Set([
   'node.id',
   'broker.id',
   'process.roles',

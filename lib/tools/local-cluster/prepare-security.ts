@@ -1,15 +1,15 @@
 /** Creates the files of `samsa up --secure`: a CA, node certificates, and the initial users. */
 import { randomBytes, type X509Certificate } from 'node:crypto'
-import { mkdir, readFile } from 'node:fs/promises'
+import { readFile } from 'node:fs/promises'
 import { isIP } from 'node:net'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { scramCredentials } from '../../client/admin/users.ts'
 import { type Acl, anyName } from '../../common/acls.ts'
 import { parseAddress } from '../../common/address.ts'
-import { systemCode } from '../common/failure.ts'
-import { clientConfigPath, securityPath } from './cluster-files.ts'
-import { type ClusterState, type NodeState, writeAtomically } from './cluster-state.ts'
+import { systemCode, exit, Failure } from '../common/failure.ts'
+import { clientConfigPath, securityPath, dirFlag } from './cluster-files.ts'
+import { type ClusterState, type NodeState, writeAtomically, isBlank } from './cluster-state.ts'
 import { hostListeners } from './host-listeners.ts'
 import type { KeyPair } from './certificates.ts'
 import { javaSettings } from './client-settings.ts'
@@ -24,6 +24,7 @@ import {
   renewalDays,
 } from './security-files.ts'
 import { restrictToOwner } from '../../platform/files.ts'
+import { createDirectory } from '../../platform/durable-files.ts'
 
 /** The initial permissions of the user `app`, which apply to all resources of their types. */
 const appPermissions: readonly Pick<Acl, 'operation' | 'resourceType'>[] = [
@@ -41,12 +42,22 @@ const writePrivate = (path: string, text: string): Promise<void> => writeAtomica
 /** Creates any missing files, and renews certificates that expire soon or do not cover an address. Throws Failure. */
 export async function prepareSecurity(state: ClusterState): Promise<void> {
   const { dir } = state
-  const created = await mkdir(securityPath(dir), { recursive: true, mode: 0o700 })
+  const created = await createDirectory(securityPath(dir), 0o700)
   if (created !== undefined) await restrictToOwner(securityPath(dir))
+  await rejectBlankCredentials(dir)
   const authority = (await readAuthority(dir)) ?? (await newAuthority(state))
   if ((await readIfExists(initialRecordsPath(dir))) === undefined) await createUsers(dir, authority.certificate)
   const nodes = state.nodes.filter((node) => !isUsable(certificateOf(dir, node.id), hostsOf(state, node)))
   await issue(state, nodes, authority)
+}
+
+/** Earlier releases did not flush these files, and the nodes store only a hash of the password. */
+async function rejectBlankCredentials(dir: string): Promise<void> {
+  for (const path of [authorityKeyPath(dir), authorityPath(dir), clientConfigPath(dir, adminUser)])
+    if (isBlank(await readIfExists(path)))
+      throw new Failure(exit.failed, `${path} is empty, probably because of a power loss.`, {
+        advice: `Restore ${securityPath(dir)} from a copy, or delete the cluster and its data with "samsa down --wipe${dirFlag(dir)}".`,
+      })
 }
 
 /** Updates the password in the user's stored client config, if there is one. Throws Failure. */

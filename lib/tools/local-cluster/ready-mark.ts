@@ -4,11 +4,10 @@
  * when the node is ready, because a rename succeeds even on a full disk.
  */
 import { createReadStream, existsSync } from 'node:fs'
-import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { isMissing } from '../common/failure.ts'
-import { renamePath } from '../../platform/files.ts'
 import { logPath } from './cluster-files.ts'
+import { renameDurably, writeDurably } from '../../platform/durable-files.ts'
 
 /** The mark of a node that has never been ready. */
 function startingPath(dir: string, nodeId: number): string {
@@ -31,14 +30,14 @@ export async function wasEverReady(dir: string, nodeId: number): Promise<boolean
   if (existsSync(startingPath(dir, nodeId))) return false
   // The node is new, or was created by an earlier release, which recorded readiness only in the log file.
   const isReady = await isInLog(logPath(dir, nodeId), '"node is ready"')
-  await writeFile(isReady ? readyPath(dir, nodeId) : startingPath(dir, nodeId), '')
+  await writeDurably(isReady ? readyPath(dir, nodeId) : startingPath(dir, nodeId), '')
   return isReady
 }
 
 /** Marks the node as ready. The node calls this itself, since the command that started it may be gone. */
 export async function markReady(dir: string, nodeId: number): Promise<void> {
   try {
-    await renamePath(startingPath(dir, nodeId), readyPath(dir, nodeId))
+    await renameDurably(startingPath(dir, nodeId), readyPath(dir, nodeId))
   } catch (error) {
     // If the file is missing, the node has already been marked as ready.
     if (!isMissing(error)) throw error

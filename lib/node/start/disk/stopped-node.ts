@@ -16,6 +16,7 @@ import { StartError } from '../types.ts'
 import { silentLogger } from '../process/logger.ts'
 import { systemClock, systemRandom } from '../../../common/system-deps.ts'
 import { epochIdOf } from '../../../common/epoch-ids.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
 
 const formatFile = 'samsa-format'
 const pageBytes = 1 << 20
@@ -87,6 +88,18 @@ export async function openStoppedNode(directory: string | undefined): Promise<St
 /** Like `openStoppedNode`, but changes nothing in the directory, which may be read-only. Repairs have no effect. */
 export async function inspectStoppedNode(directory: string): Promise<StoppedNode> {
   return stoppedNode(await inspectStore(directory, { clock: systemClock, logger: silentLogger }))
+}
+
+/** Reads the identity and the metadata of a directory without changing it. Throws StorageError. */
+export async function inspectMembership(
+  directory: string,
+): Promise<{ readonly identity: Store['identity']; readonly image: MetadataImage }> {
+  const opened = await inspectStore(directory, { clock: systemClock, logger: silentLogger })
+  try {
+    return { identity: opened.store.identity, image: await storedImage(opened.store.metadata) }
+  } finally {
+    await opened.close()
+  }
 }
 
 async function stoppedNode(opened: InspectedStore): Promise<StoppedNode> {

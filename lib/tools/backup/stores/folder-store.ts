@@ -1,9 +1,10 @@
 /** A backup location in the file system. Only the owner may read it, because backups include credentials. */
-import { mkdir, open, readdir, readFile, stat } from 'node:fs/promises'
+import { open, readdir, readFile, stat } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
-import { removePath, renamePath, restrictToOwner, syncDirectory } from '../../../platform/files.ts'
+import { removePath, restrictToOwner, syncDirectory } from '../../../platform/files.ts'
 import { isMissing, readFailure, writeFailure } from '../../common/failure.ts'
 import type { ByteRange, ObjectStore, StoredObject } from './object-store.ts'
+import { createDirectory, flushDescriptor, renameDurably } from '../../../platform/durable-files.ts'
 
 /** Stores each object as a file. */
 export class FolderStore implements ObjectStore {
@@ -23,10 +24,9 @@ export class FolderStore implements ObjectStore {
       // A write that fills the disk is cut short without an error. Writing the remainder reports the error.
       if (bytesWritten < parts.reduce((sum, { length }) => sum + length, 0))
         await file.writeFile(Buffer.concat(parts).subarray(bytesWritten))
-      await file.datasync()
+      await flushDescriptor(file.fd)
       await file.close()
-      await renamePath(temporary, path)
-      await syncDirectory(dirname(path))
+      await renameDurably(temporary, path)
     } catch (error) {
       await removePath(temporary).catch(() => undefined)
       throw writeFailure(path, error)
@@ -63,11 +63,8 @@ export class FolderStore implements ObjectStore {
 }
 
 async function createFolder(path: string): Promise<void> {
-  const first = await mkdir(path, { recursive: true, mode: 0o700 })
-  if (first === undefined) return
-  await restrictToOwner(first)
-  for (let created = path; created.length >= first.length; created = dirname(created))
-    await syncDirectory(dirname(created))
+  const first = await createDirectory(path, 0o700)
+  if (first !== undefined) await restrictToOwner(first)
 }
 
 async function readRange(path: string, { position, bytes }: ByteRange): Promise<Buffer> {

@@ -1,6 +1,5 @@
 /** Prints the verdict of `samsa chaos app`, and builds the errors for runs that reach none. */
 import type { ChaosAppFlags } from './application-flags.ts'
-import { writeFile } from 'node:fs/promises'
 import type { ApplicationRun } from '../../chaos/application/run.ts'
 import type { ApplicationEndedError, ApplicationRunOptions } from '../../chaos/application/run-types.ts'
 import { runPage } from '../../chaos/core/application/page.ts'
@@ -15,6 +14,7 @@ import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import { bytes } from '../../../common/quantities.ts'
 import { print, say, styled } from '../shared/output.ts'
 import { type CommandProcesses, graceMs, maxLogBytes } from '../../local-chaos/application-processes.ts'
+import { writeDurably } from '../../../platform/durable-files.ts'
 
 /** The parameters that the runs without and with faults share. */
 export interface Plan {
@@ -115,7 +115,7 @@ export async function report(plan: Plan, outcome: Outcome): Promise<number> {
     ...warnings.map((text) => `WARNING  ${text}`),
     ...explanations,
   ]
-  await writeFile(page, runPage(run.seen, [totalsText(verdict), ...lines, ...coverageLines(verdict, 'all')]))
+  await writeDurably(page, runPage(run.seen, [totalsText(verdict), ...lines, ...coverageLines(verdict, 'all')]))
   const { passed, ending } = verdict
   const fault = faultToRepeat(verdict)
   const repeat = fault === undefined ? null : repeatCommand(plan.command, fault, history)

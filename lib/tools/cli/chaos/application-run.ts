@@ -1,5 +1,5 @@
 /** Connects one run of `samsa chaos app` to its cluster, the application's processes, the proxies and the history. */
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { assessGroup } from '../../../client/explain/explain-group.ts'
@@ -30,6 +30,7 @@ import { endedFailure, type Outcome, type Plan, rejectedFailure, unreadFailure }
 import { chaosActions } from '../../local-chaos/fault-injection.ts'
 import { HistoryFile, historiesPath } from '../../local-chaos/history-file.ts'
 import { processesOf } from '../../local-chaos/node-processes.ts'
+import { writeDurably } from '../../../platform/durable-files.ts'
 
 /** The faults of a run, or the input that it replays without faults. */
 export type RunKind = Pick<ApplicationRunOptions, 'faults' | 'replay'>
@@ -116,7 +117,7 @@ export async function runOnce(plan: Plan, cluster: UsedCluster, { faults, replay
     hide?.()
     await processes.close()
     await history.close()
-    await writeFile(serialPath, String(run.unusedSerial))
+    await writeDurably(serialPath, String(run.unusedSerial))
   }
 }
 

@@ -12,6 +12,7 @@ import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import { runShellCommand } from '../../local-chaos/application-commands.ts'
 import { announce, obstacleFailure, type Outcome, type Plan } from './application-report.ts'
 import { type RunKind, runOnce, withCluster } from './application-run.ts'
+import { flushPath } from '../../../platform/durable-files.ts'
 
 /** Limits for repeating crash points after which the state was temporarily wrong: how many, and for how long each. */
 const suspects = { count: 3, durationMs: 4000 } as const
@@ -143,6 +144,7 @@ async function withComparison(outcome: Outcome, reference: Reference): Promise<O
   const { rows, checkpoints } = run.states()
   const event = compareState(rows, checkpoints, run.seen.judged?.t ?? 0, reference)
   await appendFile(history, `${JSON.stringify(event)}\n`)
+  await flushPath(history)
   run.seen.add(event)
   return { ...outcome, verdict: judge(run.seen) }
 }

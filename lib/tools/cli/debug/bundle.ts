@@ -25,6 +25,7 @@ import { messageOf } from '../../../common/errors.ts'
 import { clientOf } from '../../local-cluster/node-client.ts'
 import type { ClusterState } from '../../local-cluster/cluster-state.ts'
 import { localLog } from './local-logs.ts'
+import { flushPath } from '../../../platform/durable-files.ts'
 
 /** The files of a bundle, and the parts that could not be collected. */
 class Bundle {
@@ -171,6 +172,7 @@ async function writeNewFile(path: string, content: Uint8Array): Promise<void> {
   })
   try {
     await file.writeFile(content).finally(() => file.close())
+    await flushPath(path)
   } catch (error) {
     await rm(path, { force: true })
     throw writeFailure(path, error)

@@ -1,6 +1,5 @@
 /** Stores the user's profiles in one file. It contains passwords, so no message quotes it. */
 import { existsSync } from 'node:fs'
-import { mkdir } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 import { quoteForShell } from '../../../platform/shell.ts'
 import { isOpenToOthers, userConfigFolder } from '../../../platform/user-config.ts'
@@ -10,6 +9,7 @@ import { decodeTextFile } from '../../../common/text-file.ts'
 import { writeAtomically } from '../../local-cluster/cluster-state.ts'
 import { withDirectoryLock } from '../../local-cluster/directory-lock.ts'
 import { isObject } from '../shared/partition-list.ts'
+import { createDirectory } from '../../../platform/durable-files.ts'
 
 /** A named cluster. */
 export interface Profile {
@@ -94,7 +94,7 @@ export function currentProfile(): Profile | undefined {
 export async function updateProfiles(change: (before: Profiles) => Profiles): Promise<void> {
   const path = profilesPath()
   if (path === undefined) throw usageFailure('this user has no home directory.', 'Set SAMSA_PROFILES_FILE to a path.')
-  await mkdir(dirname(path), { recursive: true, mode: 0o700 }).catch((error: unknown) => {
+  await createDirectory(dirname(path), 0o700).catch((error: unknown) => {
     throw writeFailure(path, error)
   })
   await withDirectoryLock(dirname(path), () =>

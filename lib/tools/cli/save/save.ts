@@ -1,6 +1,7 @@
 /** `samsa save`: saves a cluster, lists saved ones, and deletes them. */
+import { existsSync } from 'node:fs'
 import type { SaveFlags } from './flags.ts'
-import { mkdir, writeFile } from 'node:fs/promises'
+import { writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { exit, Failure, failureOfLines, usageFailure } from '../../common/failure.ts'
 import { type ClusterState, requireState } from '../../local-cluster/cluster-state.ts'
@@ -8,7 +9,7 @@ import { withDirectoryLock } from '../../local-cluster/directory-lock.ts'
 import { findProcesses } from '../../local-cluster/processes.ts'
 import { duration, plural } from '../../../common/quantities.ts'
 import { print, printJson, say, table } from '../shared/output.ts'
-import { removePath, renamePath } from '../../../platform/files.ts'
+import { removePath } from '../../../platform/files.ts'
 import { whilePaused } from '../../local-cluster/node-copies.ts'
 import { dataPath } from '../../local-cluster/cluster-files.ts'
 import { sealCopy } from '../../../node/start/disk/copied-data.ts'
@@ -22,7 +23,9 @@ import {
   savedVersion,
   type SavedCluster,
   type SavedMark,
+  blankSavedDir,
 } from './saved-clusters.ts'
+import { createDirectory, flushPath, renameDurably, writeDurably } from '../../../platform/durable-files.ts'
 
 /** Saves the cluster, deletes a saved one, or lists the saved clusters. */
 export async function save(name: string | undefined, flags: SaveFlags): Promise<void> {
@@ -34,7 +37,7 @@ export async function save(name: string | undefined, flags: SaveFlags): Promise<
     throw usageFailure(`"${name}" is not a valid name for a saved cluster.`, 'Use letters, digits, ".", "_" and "-".')
   const startedAt = performance.now()
   const dir = join(savedFolder(), name)
-  if ((await savedClusters()).some((saved) => saved.name === name))
+  if (existsSync(markPath(dir)))
     throw new Failure(exit.conflict, `a saved cluster named "${name}" already exists.`, {
       advice: `Choose another name, or delete it with "samsa save --delete ${name}".`,
     })
@@ -53,8 +56,11 @@ async function copyToNewFolder(
   saved: string,
 ): Promise<{ readonly nodes: number; readonly isRunning: boolean }> {
   const unfinished = join(saved, '..', `.${process.pid}`)
-  await mkdir(unfinished, { recursive: true })
-  await writeFile(join(saved, '..', '.gitignore'), '*\n')
+  await createDirectory(unfinished)
+  // Concurrent commands share this file, so it is written in place.
+  const gitignore = join(saved, '..', '.gitignore')
+  await writeFile(gitignore, '*\n')
+  await flushPath(gitignore)
   try {
     return await withDirectoryLock(dir, async () => {
       // This identity matches no directory, so a cluster started from the saved data is always treated as a copy, even
@@ -68,8 +74,9 @@ async function copyToNewFolder(
         nodes: state.nodes.length,
         savedAt: new Date().toISOString(),
       }
-      await writeFile(markPath(unfinished), `${JSON.stringify(mark)}\n`)
-      await renamePath(unfinished, saved)
+      await flushPath(unfinished)
+      await writeDurably(markPath(unfinished), `${JSON.stringify(mark)}\n`)
+      await renameDurably(unfinished, saved)
       return { nodes: state.nodes.length, isRunning: running.length > 0 }
     })
   } finally {
@@ -98,7 +105,7 @@ function rowOf({ name, nodes, savedAt }: SavedCluster): readonly (string | numbe
 }
 
 async function deleteSaved(name: string, flags: SaveFlags): Promise<void> {
-  const { dir } = await requireSaved(name)
+  const dir = (await blankSavedDir(name)) ?? (await requireSaved(name)).dir
   await removePath(resolve(dir))
   if (flags.json === true) printJson({ deleted: name })
   else print(`Deleted "${name}".`)

@@ -3,6 +3,8 @@ import { existsSync } from 'node:fs'
 import { readdir, readFile } from 'node:fs/promises'
 import { join, resolve, sep } from 'node:path'
 import { exit, Failure, similarName } from '../../common/failure.ts'
+import { isBlank } from '../../local-cluster/cluster-state.ts'
+import { say } from '../shared/output.ts'
 
 /** The newest format of saved clusters that this version can read. */
 export const savedVersion = 1
@@ -55,9 +57,19 @@ export async function requireSaved(name: string): Promise<SavedCluster> {
   })
 }
 
+/** Returns the directory of a saved cluster that an earlier release had not flushed before a power loss. */
+export async function blankSavedDir(name: string): Promise<string | undefined> {
+  const dir = join(savedFolder(), name)
+  return isBlank(await readFile(markPath(dir), 'utf8').catch(() => undefined)) ? dir : undefined
+}
+
 async function savedIn(name: string, dir: string): Promise<readonly SavedCluster[]> {
   const text = await readFile(markPath(dir), 'utf8').catch(() => undefined)
   if (text === undefined) return []
+  if (isBlank(text)) {
+    say(`A power loss has left the saved cluster "${name}" incomplete. "samsa save --delete ${name}" deletes it.`)
+    return []
+  }
   const { version, nodes, savedAt } = JSON.parse(text) as SavedMark
   if (version > savedVersion)
     throw new Failure(exit.failed, `"${name}" was saved by a newer version of Samsa.`, {

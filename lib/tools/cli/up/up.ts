@@ -1,15 +1,17 @@
 /** `samsa up`: creates, extends or restarts a cluster in the background. */
+import { readFile } from 'node:fs/promises'
 import type { UpFlags } from './flags.ts'
 import { withHttpPorts } from '../../local-cluster/node-ports.ts'
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { dirFlag } from '../../local-cluster/cluster-files.ts'
+import { dirFlag, securityPath, statePath } from '../../local-cluster/cluster-files.ts'
 import {
   type ClusterState,
   toClusterEntry,
   type NodeState,
   readState,
   withNodes,
+  isBlank,
 } from '../../local-cluster/cluster-state.ts'
 import { changedCluster, rejectCopyOverCluster } from './changed-cluster.ts'
 import { separateIfCopied } from './copied-cluster.ts'
@@ -32,6 +34,7 @@ import { exitWithSignal } from '../../../platform/signals.ts'
 import { printInterrupted, printNextSteps, showCluster } from './format.ts'
 import { discardFailedSettings, type Start } from './failed-settings.ts'
 import { reportParentCluster, reportRunningNodes } from './surroundings.ts'
+import { flushPath } from '../../../platform/durable-files.ts'
 
 /** Starts the nodes that are not running, waits until all are ready, and shows the cluster. */
 export async function up(flags: UpFlags): Promise<number> {
@@ -90,7 +93,10 @@ export async function up(flags: UpFlags): Promise<number> {
 
 /** Creates or updates the cluster, and starts the nodes that are not running. */
 async function startDownNodes(dir: string, flags: UpFlags): Promise<Start & { readonly isNew: boolean }> {
-  const previous = await readState(dir)
+  const previous = await readState(dir).catch(async (error: unknown) => {
+    if (!isBlank(await readFile(statePath(dir), 'utf8'))) throw error
+    return (await import('./rebuilt-state.ts')).rebuildState(dir)
+  })
   if (previous === undefined) {
     await killNodesOfDeletedFolder(dir)
     await rejectOrphans(dir)
@@ -114,7 +120,10 @@ async function startDownNodes(dir: string, flags: UpFlags): Promise<Start & { re
 
 async function copyOfSaved(name: string, previous: ClusterState | undefined, flags: UpFlags): Promise<ClusterState> {
   rejectCopyOverCluster(previous, flags)
-  return (await import('../save/copy-cluster.ts')).copySaved(name, resolve(flags.dir))
+  const copy = await (await import('../save/copy-cluster.ts')).copySaved(name, resolve(flags.dir))
+  for (const { dataDir } of copy.nodes) await flushPath(dataDir)
+  if (copy.secure === true) await flushPath(securityPath(copy.dir))
+  return copy
 }
 
 /** Returns the cluster as it was before this start. A copy of another cluster is first made independent. */

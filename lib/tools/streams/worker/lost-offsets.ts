@@ -9,6 +9,7 @@ import { GroupCoordinator } from '../../../client/group-coordinator.ts'
 import type { Millis } from '../../../common/ids.ts'
 import { ProgramError } from '../core/failures.ts'
 import type { Plan } from '../core/types.ts'
+import { flushPath } from '../../../platform/durable-files.ts'
 
 const requestMs: Millis = 30_000
 
@@ -24,7 +25,10 @@ interface Deployment {
  * may have other producers.
  */
 export async function noteFirstCommit(deployment: Deployment): Promise<void> {
-  if (deployment.plan.topics.length === 0) await writeFile(noteFile(deployment), inputIds(deployment))
+  if (deployment.plan.topics.length > 0) return
+  // All processes of the program share this file, so it is written in place.
+  await writeFile(noteFile(deployment), inputIds(deployment))
+  await flushPath(noteFile(deployment))
 }
 
 /** Checks a program for which no offsets were found. Throws ProgramError if it has run before, and KafkaError. */

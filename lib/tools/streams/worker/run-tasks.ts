@@ -1,5 +1,5 @@
 /** Runs a program in this process until it is stopped. */
-import { mkdir, writeFile } from 'node:fs/promises'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Millis, Timestamp } from '../../../common/ids.ts'
 import { Cluster } from '../../../client/cluster.ts'
@@ -18,6 +18,7 @@ import { collectShapes, compareShapes, lastShapes, type StateShapes } from './st
 import { fetchNotes, hasRoomFor } from './task-notes.ts'
 import { Worker } from './worker.ts'
 import { noteFirstCommit, requireFirstRun } from './lost-offsets.ts'
+import { createDirectory, flushPath } from '../../../platform/durable-files.ts'
 
 /** Settings for `runTasks`. */
 export interface RunSettings {
@@ -52,6 +53,12 @@ export async function runTasks(graph: Graph, settings: RunSettings): Promise<voi
     }
 }
 
+async function createStateFolder(folder: string): Promise<void> {
+  await createDirectory(folder)
+  await writeFile(join(folder, '.gitignore'), '*\n')
+  await flushPath(join(folder, '.gitignore'))
+}
+
 /** Runs the program with one plan. Throws PartitionsAddedError when the plan has to be rebuilt. */
 async function runPlan(graph: Graph, settings: RunSettings): Promise<void> {
   const { stateFolder, hasStandbys, say, onRetry, signal } = settings
@@ -64,8 +71,7 @@ async function runPlan(graph: Graph, settings: RunSettings): Promise<void> {
     const plan = await planIn(cluster, graph)
     const folder = join(stateFolder, plan.program)
     const { isTransactional } = await prepare(cluster, plan, folder, say)
-    await mkdir(stateFolder, { recursive: true })
-    await writeFile(join(stateFolder, '.gitignore'), '*\n')
+    await createStateFolder(stateFolder)
     database = await StateDatabase.openFree(folder, clock, random)
     const changelogs = new ChangelogReader(
       changelogCluster,

@@ -1,6 +1,6 @@
 /** Tests running several clusters without --port, and deleting a running cluster with `rm -rf .samsa`. */
 import { existsSync } from 'node:fs'
-import { mkdir, rename, rm } from 'node:fs/promises'
+import { mkdir, rename, rm, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
 import { runningNodes } from '../../../../lib/tools/local-cluster/processes.ts'
@@ -53,5 +53,27 @@ t.test('after "rm -rf .samsa", "up" and "down" stop the orphaned nodes immediate
     await rm(join(one, '.samsa'), { recursive: true, force: true, maxRetries: 5 })
     assertMatch(t, await run(one, command, ...(command === 'up' ? ['--nodes', '1'] : [])), { code: 0 })
     t.equal(await running(one), command === 'up' ? 1 : 0)
+  }
+})
+
+t.test('"up" rebuilds a state file that a power loss has left empty', async (t) => {
+  const [one] = places
+  const file = (name: string): string => join(one, '.samsa', name)
+  const state = async () => {
+    const { clusterId, bootstrap, settings } = JSON.parse(await readFile(file('cluster.json'), 'utf8'))
+    return { clusterId, bootstrap, settings }
+  }
+  await run(one, 'up', '--nodes', '1', '--port', '0', '--set', 'num.partitions=2')
+  await run(one, 'topic', 'create', 'kept')
+  const before = await state()
+  for (const [names, settings] of [
+    [['cluster.json'], ['num.partitions=2']],
+    [['cluster.json', 'node-1.properties'], ['log.retention.ms=-1']],
+  ]) {
+    await run(one, 'down')
+    for (const name of names) await writeFile(file(name), '')
+    assertMatch(t, await run(one, 'up'), { code: 0, stderr: /was rebuilt/ })
+    t.strictSame(await state(), { ...before, settings })
+    assertMatch(t, await run(one, 'topic', 'describe', 'kept'), { code: 0 })
   }
 })

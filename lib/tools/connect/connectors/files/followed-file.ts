@@ -9,6 +9,7 @@ import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { createGunzip } from 'node:zlib'
 import { crc32c } from '../../../../common/crc32c.ts'
+import { flushDescriptor } from '../../../../platform/durable-files.ts'
 
 /** A read position together with a fingerprint that identifies the file. */
 export interface FileMark {
@@ -107,6 +108,8 @@ export class FollowedFile {
     const state = `${size} ${mtimeMs}`
     if (state !== this.#compared) {
       if (!(await this.#matches(this.mark))) return undefined
+      // A committed position must not cover bytes that a power loss can take back: the file would look new.
+      await flushDescriptor(this.#handle.fd)
       this.#compared = state
       this.#changedMs = mtimeMs
     }

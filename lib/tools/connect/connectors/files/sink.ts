@@ -1,12 +1,11 @@
 /** Appends records to a file: lines, NDJSON or CSV. */
 import { type FileHandle, open } from 'node:fs/promises'
-import { dirname } from 'node:path'
-import { syncDirectory } from '../../../../platform/files.ts'
 import { formatJson } from '../../json.ts'
 import { toJson } from '../../schema-json.ts'
 import { defineSink, RetryError, setting, type SinkRecord } from '../../types.ts'
 import { csvRecords, formatCsv } from './csv.ts'
 import { fileSettings } from './settings.ts'
+import { flushPath } from '../../../../platform/durable-files.ts'
 
 const firstBytes = 256 * 1024
 
@@ -24,7 +23,7 @@ export const fileSink = defineSink({
     // Pipes and devices, such as /dev/stdout, do not support fsync.
     const isRegular = (await file.stat()).isFile()
     // A directory cannot be synced without the read permission, which the sink does not otherwise need.
-    if (isRegular) await syncDirectory(dirname(path)).catch(() => undefined)
+    if (isRegular) await flushPath(path).catch(() => undefined)
     let names = format === 'csv' ? await readColumnNames(file, delimiter) : undefined
     if (await endsWithinLine(file)) await file.appendFile('\n')
     const csvRow = ({ value: { data } }: SinkRecord): string => {
