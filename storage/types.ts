@@ -376,6 +376,8 @@ export interface StoreLayout {
   readonly drainProblem: string | undefined
   /** The segment files that are missing or too short, relative to the folder `segments`. */
   readonly missingFiles: readonly string[]
+  /** The absolute path of the last file that the disk has failed to read since the store was opened. */
+  readonly unreadableFile: string | undefined
   /** The number of producer states of all logs. */
   readonly producers: number
   /** Whether all writes use the thread pool, because the disk was slow recently. */
@@ -433,7 +435,7 @@ export interface Store {
 export type StorageErrorKind =
   | 'locked' // Another process is using the directory.
   | 'format' // The directory has an unknown format version, or was not written by Samsa.
-  | 'corrupt' // A checksum does not match, or data is missing.
+  | 'corrupt' // A checksum does not match, or data is missing or unreadable.
   | 'full' // There is no space left on the device.
   | 'io' // A read or write failed for any other reason.
   | 'closed'

@@ -65,7 +65,14 @@ t.test('a store reports its memory and the sizes of its files before and after i
   await Promise.all(appends)
   t.strictSame(store.memoryUse, { tailCache: 61 + 256, writeQueue: 0, drain: 0 })
   const journalBytes = store.logs.journal.end - firstPosition
-  const common = { segmentBytes: 0, drainProblem: undefined, missingFiles: [], producers: 2, isDiskSlow: false }
+  const common = {
+    segmentBytes: 0,
+    drainProblem: undefined,
+    missingFiles: [],
+    unreadableFile: undefined,
+    producers: 2,
+    isDiskSlow: false,
+  }
   t.strictSame(store.layout(), { ...common, format: 3, journalBytes, unmigratedBytes: journalBytes })
   free = 0
   await store.upgradeFormat()

@@ -134,7 +134,8 @@ async function storeOf(connection: Connection, broker: NodeId): Promise<BrokerFa
   checkCode(response.errorCode, connection.address, null)
   const { isFinalized, format, journalBytes, segmentBytes, unmigratedBytes, drainProblem } = response
   const store = { broker, isFinalized, format, journalBytes, segmentBytes, unmigratedBytes, drainProblem }
-  return { ...store, missingFiles: response.missingFiles, firstMissingFile: response.firstMissingFile }
+  const { missingFiles, firstMissingFile, unreadableFile } = response
+  return { ...store, missingFiles, firstMissingFile, unreadableFile }
 }
 
 async function trendOf(connection: Connection, nodeId: NodeId): Promise<BrokerFacts['trend']> {

@@ -27,6 +27,7 @@ export interface StoreEntry {
   readonly drainProblem: string | null
   readonly missingFiles: number
   readonly firstMissingFile: string | null
+  readonly unreadableFile: string | null
 }
 
 /** A broker's responses about itself. Apache Kafka and earlier releases provide only some of them. */

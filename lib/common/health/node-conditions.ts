@@ -96,6 +96,16 @@ export const nodeConditions = {
         command: node.process === null ? null : 'samsa restart',
       },
   },
+  readErrors: {
+    state: 'impaired',
+    explainsSymptoms: false,
+    find: ({ id, store }) =>
+      typeof store?.unreadableFile === 'string' && {
+        summary: `The disk of node ${id} has read errors`,
+        message: `The disk of node ${id} could not read ${store.unreadableFile}. Check or replace that disk, and then restart the node.`,
+        command: null,
+      },
+  },
 } as const satisfies Readonly<Record<string, NodeCondition>>
 
 function hasExited(node: NodeFacts): boolean {

@@ -21,5 +21,7 @@ export const describeStore = api(10009, 'DescribeStore', '0', '0+', {
     /** The number of segment files that are missing or too short, and the path of one of them in `segments`. */
     missingFiles: int32('0+', { default: 0, tag: 0 }),
     firstMissingFile: string('0+', { nullable: '0+', default: null, tag: 1 }),
+    /** The last file that the disk has failed to read since the node started, or null. */
+    unreadableFile: string('0+', { nullable: '0+', default: null, tag: 2 }),
   },
 })

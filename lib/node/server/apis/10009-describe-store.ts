@@ -24,6 +24,7 @@ export function describeStoreApi({ quorum, storeLayout }: Services): ApiHandler 
         isDiskSlow,
         missingFiles: layout.missingFiles.length,
         firstMissingFile: layout.missingFiles[0] ?? null,
+        unreadableFile: layout.unreadableFile ?? null,
       }
     },
     errorResponse: (_, error, errorMessage) => ({ errorCode: errorCode(error), errorMessage }),

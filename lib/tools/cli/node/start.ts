@@ -25,6 +25,7 @@ import { hasProcessTable } from '../../../platform/process-table.ts'
 import { onServiceTermination } from '../../../platform/signals.ts'
 import type { LogLevel } from '../../../common/log-levels.ts'
 import { openControlChannel } from '../../local-cluster/control-channel.ts'
+import { directoryLoss } from './directory-watch.ts'
 
 interface StartFlags extends NodeStartFlags {
   /** Set by "samsa up", which starts the node in the cluster directory. The node writes its ready mark there. */
@@ -75,6 +76,7 @@ export async function nodeStart(flags: StartFlags): Promise<void> {
       ...(initialVoters === undefined ? {} : { initialVoters }),
       ...(flags.background === true ? { runChaos, chaosNews } : {}),
     })
+    void directoryLoss(node.dataDir).then((error) => exitAfterFailure(error, logFile))
     if (flags.background === true) {
       await recordReady(node)
       exitWhenDirectoryIsDeleted(node.nodeId)

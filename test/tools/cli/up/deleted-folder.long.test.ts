@@ -1,6 +1,6 @@
 /** Tests running several clusters without --port, and deleting a running cluster with `rm -rf .samsa`. */
 import { existsSync } from 'node:fs'
-import { mkdir, rename, rm, readFile, writeFile } from 'node:fs/promises'
+import { mkdir, rename, rm, readFile, writeFile, cp } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
 import { runningNodes } from '../../../../lib/tools/local-cluster/processes.ts'
@@ -76,4 +76,18 @@ t.test('"up" rebuilds a state file that a power loss has left empty', async (t) 
     t.strictSame(await state(), { ...before, settings })
     assertMatch(t, await run(one, 'topic', 'describe', 'kept'), { code: 0 })
   }
+})
+
+const skip = process.platform === 'win32' && 'Windows cannot move a directory that has open files'
+
+t.test('a node exits when its data directory is moved away, even if a copy replaces it', { skip }, async (t) => {
+  const [one] = places
+  const [data, copy] = [join(one, '.samsa', 'node-1'), join(one, 'copy')]
+  await run(one, 'down')
+  await cp(data, copy, { recursive: true })
+  assertMatch(t, await run(one, 'up'), { code: 0 })
+  await rename(data, join(one, 'original'))
+  await rename(copy, data)
+  await until('the node has exited', async () => (await running(one)) === 0)
+  assertMatch(t, await readFile(`${data}.log`, 'utf8'), /was deleted, moved or replaced/)
 })

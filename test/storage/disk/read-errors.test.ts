@@ -1,0 +1,28 @@
+/** Tests that unreadable data counts as corrupt, but is still there when the disk recovers. */
+import fs from 'node:fs'
+import t from 'tap'
+import { assertMatch, assertRejects } from '../../support/assertions.ts'
+import { systemError } from '../call-trace.ts'
+import { appendOne, drain, openTestStore, partition, readAll, temporaryDirectory } from '../stores.ts'
+import { replaceBuiltins } from './builtins.ts'
+
+for (const folder of ['journal', 'segments'])
+  t.test(`a read error in ${folder} is retried, and then reported as corruption`, async (t) => {
+    const directory = temporaryDirectory()
+    const first = await openTestStore(directory, { defersDrain: folder === 'journal' })
+    await appendOne(await first.logs.open(partition(1)))
+    await drain(first)
+    await first.close()
+    const store = await openTestStore(directory, { defersDrain: true })
+    t.teardown(() => store.close())
+    const log = await store.logs.open(partition(1))
+    let failures = Infinity
+    replaceBuiltins(t, fs, ({ readv }) => ({
+      readv: (descriptor, parts, position, done) =>
+        failures-- > 0 ? setImmediate(done, systemError('EIO')) : readv(descriptor, parts, position, done),
+    }))
+    await assertRejects(t, readAll(log), { kind: 'corrupt' })
+    assertMatch(t, store.layout().unreadableFile, new RegExp(folder))
+    failures = 1
+    t.strictSame([(await readAll(log)).length, log.isDamaged], [1, false])
+  })
