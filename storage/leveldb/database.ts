@@ -7,7 +7,8 @@ import { MemoryLevel } from 'memory-level'
 import { nextTurn } from '../deferred.ts'
 import { SnapshotOrder } from './snapshot-order.ts'
 import { splitKeys } from './split-keys.ts'
-import { StorageError } from '../types.ts'
+import { StorageError, isCorruption } from '../types.ts'
+import { discardIfUnused, requireReadableLogs } from './opening.ts'
 
 /** One operation of an atomic write. */
 export type Operation =
@@ -33,7 +34,10 @@ export interface Database {
   getSync(key: Buffer): Buffer | undefined
   /** Returns the values in the order of `keys`, with undefined for a missing key. */
   getMany(keys: Buffer[]): Promise<(Buffer | undefined)[]>
-  /** Applies the operations atomically. With `sync`, they survive a power loss once the promise resolves. */
+  /**
+   * Applies the operations atomically. With `sync`, they survive a power loss once the promise resolves. Any write
+   * without `sync` may be lost, even if later writes survive or were flushed.
+   */
   write(operations: Operation[], sync: boolean): Promise<void>
   /**
    * Yields the pairs of a range in key order, in chunks. With `keysOnly`, the values are empty. Each chunk is a
@@ -255,6 +259,19 @@ export class MemoryDatabase {
  * @throws {StorageError} locked, corrupt, full or io.
  */
 export async function openLevel(directory: string, create: boolean, sizes: DatabaseSizes): Promise<Database> {
+  try {
+    // This must precede the constructor of `Level`, which already starts to open the database.
+    await requireReadableLogs(directory)
+    return await openFiles(directory, create, sizes).catch(async (error: unknown) => {
+      if (!create || !isCorruption(error) || !(await discardIfUnused(directory))) throw error
+      return openFiles(directory, create, sizes)
+    })
+  } catch (error) {
+    throw storageError(error, `opening ${directory}`)
+  }
+}
+
+async function openFiles(directory: string, create: boolean, sizes: DatabaseSizes): Promise<Database> {
   const level = newLevel(directory, {
     ...encodings,
     createIfMissing: create,

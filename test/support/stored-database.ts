@@ -1,11 +1,14 @@
 /** The on-disk state of a simulated LevelDB database: an ordered map, and the writes that a power loss can undo. */
-import type { Seeded } from './seed.ts'
+import { type Seeded, seeded } from './seed.ts'
 
 /** A key and its value; undefined deletes it. */
 export type Change = readonly [key: Buffer, value: Buffer | undefined]
 
 /** Converts a key to a string that compares in the same way as its bytes. */
 const textOf = (key: Buffer): string => key.toString('latin1')
+
+/** The number of writes after which a write has reached a flushed table. */
+const writesInLogs = 200
 
 /** A database whose entries outlive the process that wrote them. */
 export class StoredDatabase {
@@ -14,18 +17,22 @@ export class StoredDatabase {
   readonly #entries = new Map<string, readonly [Buffer, Buffer]>()
   /** The sorted keys. Reset to undefined when a key is added or deleted. */
   #order: string[] | undefined = []
-  /** The undo log: for each write since the last flush, the changes that revert it. */
-  #undo: Change[][] = []
+  /** The writes since the oldest one that a power loss can undo, with the changes that revert them. */
+  #recent: { readonly changes: readonly Change[]; readonly undo: Change[]; readonly isFlushed: boolean }[] = []
 
   get(key: Buffer): Buffer | undefined {
     return this.#entries.get(textOf(key))?.[1]
   }
 
-  /** Writes atomically. A flush includes all earlier writes. */
+  /** Writes atomically. A flush does not cover earlier writes, because LevelDB closes a full log without a flush. */
   write(changes: readonly Change[], isFlushed: boolean): void {
-    const undo = this.#apply(changes)
-    if (isFlushed) this.#undo = []
-    else this.#undo.push(undo)
+    this.#recent.push({ changes, undo: this.#apply(changes), isFlushed })
+    while (this.#recent[0]?.isFlushed === true || this.#recent.length > writesInLogs) this.#recent.shift()
+  }
+
+  /** Opening a database moves its logs to a flushed table. */
+  recover(): void {
+    this.#recent = []
   }
 
   /** Returns up to `count` entries, starting at `from` and ending before `to`. */
@@ -55,11 +62,13 @@ export class StoredDatabase {
     return copy
   }
 
-  /** LevelDB's log is written in order, so some writes since the last flush survive, and none after a lost one. */
+  /** Keeps any subset of the unflushed writes, because LevelDB skips the holes in its logs. */
   losePower(random: Seeded, share: number): void {
-    const survivors = random.below(Math.ceil(this.#undo.length * share) + 1)
-    for (const changes of this.#undo.splice(survivors).reverse()) this.#apply(changes)
-    this.#undo = []
+    const choice = seeded(random.below(2 ** 31))
+    const recent = this.#recent.splice(0)
+    for (const { undo } of recent.toReversed()) this.#apply(undo)
+    for (const { changes, isFlushed } of recent)
+      if (isFlushed || choice.below(1000) < 1000 * share) this.#apply(changes)
     this.owner = undefined
   }
 

@@ -34,6 +34,7 @@ export class Level {
       const database = found ?? new StoredDatabase()
       this.#disk.databases.set(this.#directory, database)
       this.#disk.directories.add(this.#directory)
+      database.recover()
       database.owner = currentWorld().events.current
       this.#database = database
     })

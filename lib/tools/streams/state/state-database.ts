@@ -16,6 +16,7 @@ import {
 import { StorageError } from '../../../../storage/types.ts'
 import { keySize, keyText, writeKey } from '../core/keys.ts'
 import { lastBucket, type Store } from '../core/types.ts'
+import { beginChain, type ChainedWrite } from './write-chain.ts'
 
 /** One partition of a store, which corresponds to one partition of its changelog. */
 export interface StorePartition {
@@ -81,14 +82,22 @@ export class StateDatabase {
   /** The database's id, used for static group membership. It starts with the creation time, so ids sort by age. */
   readonly id: string
   readonly folder: string
-  readonly #database: Database
+  readonly #database: Omit<Database, 'write' | 'clear'>
+  readonly #write: ChainedWrite
   readonly #positions: Map<string, ChangelogPosition>
   /** Writes are serialized, so that a position is never stored before the entries that it covers. */
   #writing: Promise<void> = Promise.resolve()
 
-  private constructor(folder: string, database: Database, id: string, positions: Map<string, ChangelogPosition>) {
+  private constructor(
+    folder: string,
+    database: Database,
+    write: ChainedWrite,
+    id: string,
+    positions: Map<string, ChangelogPosition>,
+  ) {
     this.folder = folder
     this.#database = database
+    this.#write = write
     this.id = id
     this.#positions = positions
   }
@@ -111,9 +120,11 @@ export class StateDatabase {
     await database.write([{ type: 'put', key: idKey, value: Buffer.from(id) }], true)
     const positions = new Map<string, ChangelogPosition>()
     const all = { gte: Buffer.from(positionPrefix), lt: Buffer.from('\0position\x01') }
+    // A store without a position is cleared, and restored from its changelog.
+    const write = await beginChain(database, all)
     for await (const pairs of database.scan(all, false))
       for (const [key, value] of pairs) positions.set(key.toString(), JSON.parse(value.toString()) as ChangelogPosition)
-    return new StateDatabase(folder, database, id, positions)
+    return new StateDatabase(folder, database, write, id, positions)
   }
 
   /** Returns the stored changelog position, or undefined if there is none. */
@@ -138,15 +149,16 @@ export class StateDatabase {
       all.push({ type: 'put', key: Buffer.from(positionKey(position)), value })
       this.#positions.set(positionKey(position), { topicId, offset, at })
     }
-    await this.#enqueue(() => this.#database.write(all, false))
+    await this.#enqueue(() => this.#write(all))
   }
 
   /** Deletes the state of a store partition. */
   async clear(target: StorePartition): Promise<void> {
     this.#positions.delete(positionKey(target))
     await this.#enqueue(async () => {
-      await this.#database.write([{ type: 'del', key: Buffer.from(positionKey(target)) }], false)
-      await this.#database.clear(bucketRange(entryPrefix(target), 0))
+      await this.#write([{ type: 'del', key: Buffer.from(positionKey(target)) }])
+      for await (const pairs of this.#database.scan(bucketRange(entryPrefix(target), 0), true))
+        await this.#write(pairs.map(([key]) => ({ type: 'del', key })))
     })
   }
 
