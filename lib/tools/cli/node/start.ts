@@ -26,6 +26,7 @@ import { onServiceTermination } from '../../../platform/signals.ts'
 import type { LogLevel } from '../../../common/log-levels.ts'
 import { openControlChannel } from '../../local-cluster/control-channel.ts'
 import { directoryLoss } from './directory-watch.ts'
+import { dataDirOf } from '../../../config/resolve.ts'
 
 interface StartFlags extends NodeStartFlags {
   /** Set by "samsa up", which starts the node in the cluster directory. The node writes its ready mark there. */
@@ -76,7 +77,8 @@ export async function nodeStart(flags: StartFlags): Promise<void> {
       ...(initialVoters === undefined ? {} : { initialVoters }),
       ...(flags.background === true ? { runChaos, chaosNews } : {}),
     })
-    void directoryLoss(node.dataDir).then((error) => exitAfterFailure(error, logFile))
+    // Unlike `node.dataDir`, this path is relative for a background node, whose cluster directory may be renamed.
+    void directoryLoss(dataDirOf(config)).then((error) => exitAfterFailure(error, logFile))
     if (flags.background === true) {
       await recordReady(node)
       exitWhenDirectoryIsDeleted(node.nodeId)
