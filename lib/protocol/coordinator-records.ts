@@ -4,6 +4,7 @@
  * are not supported.
  */
 import { array, bits64, bytes, int32, int64, int8, listOf, message, string, struct, uuid } from './schema.ts'
+import { firstOwnTag } from './schemas/share-fields.ts'
 
 /** Key of a committed offset (1; 0 before Kafka 0.9). */
 export const offsetCommitKey = message('OffsetCommitKey', '0', 'none', {
@@ -20,6 +21,8 @@ export const offsetCommitValue = message('OffsetCommitValue', '0-4', '4+', {
   commitTimestamp: int64('0+'),
   expireTimestamp: int64('1', { default: -1 }),
   topicId: uuid('4+', { tag: 0 }),
+  /** A Samsa extension: the partition's leader epoch at the time of the commit. */
+  commitEpoch: int32('4+', { default: -1, tag: firstOwnTag }),
 })
 
 /** Key of a classic group (2). */

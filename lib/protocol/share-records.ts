@@ -48,4 +48,6 @@ export const shareSnapshotValue = message('ShareSnapshotValue', '0', '0+', {
   writeTimestamp: int64('0+', { default: 0 }),
   stateBatches,
   ...unacceptedCounts(0),
+  /** A Samsa extension: the partition's leader epoch when the start offset was set. */
+  resetEpoch: int32('0+', { default: -1, tag: firstOwnTag + 3 }),
 })

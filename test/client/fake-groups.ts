@@ -180,6 +180,7 @@ export class FakeGroups {
         version: [...topics.values()].reduce((sum, partitions) => sum + partitions.length, 0),
         topicId: (name) => (topics.has(name) ? topicIds.get(name) : undefined),
         topicName: (id) => names.get(id),
+        leaderEpoch: () => undefined,
         partitionCount: (name) => topics.get(name)?.length,
         names: () => topics.keys(),
       },

@@ -60,6 +60,7 @@ import { playWrongDisk } from './wrong-disks/scenario.ts'
 import { Causes } from './world/causes.ts'
 import { currentWorld, World } from './world/world.ts'
 import { simulatedPace } from './pace.ts'
+import { outagePlan, playOutages } from './restores/outages.ts'
 
 /** The result of a history. */
 export interface Outcome {
@@ -92,6 +93,8 @@ export interface SimulationOptions {
   readonly wrongDisk?: WrongDiskCase
   /** Runs the restore scenario instead of the seed's workload and faults. */
   readonly restores?: boolean
+  /** Runs the outage scenario instead. */
+  readonly outages?: boolean
   /** Runs a case of the partial faults instead. */
   readonly partial?: PartialMode | undefined
   /** Whether to count events by cause, which slows down the run. */
@@ -199,7 +202,10 @@ export const simulate: Simulate = async (seed, options = {}) => {
   const deps = jobDeps(scene, plan, choice, fail)
   let isOver = false
   world.start('client', scene.clients, () => {
-    play(seed, partial ?? options.wrongDisk, plan, scene, deps).then(
+    const playing = options.outages
+      ? playOutages(scene, deps)
+      : play(seed, partial ?? options.wrongDisk, plan, scene, deps)
+    playing.then(
       () => (isOver = true),
       (error: unknown) => fail(`the run: ${(error as Error).stack}`),
     )
@@ -221,8 +227,9 @@ export const simulate: Simulate = async (seed, options = {}) => {
   }
 }
 
-function planOf(choice: Seeded, { wrongDisk, restores, partial }: SimulationOptions): Plan {
+function planOf(choice: Seeded, { wrongDisk, restores, outages, partial }: SimulationOptions): Plan {
   const drawn = drawPlan(choice, earlier !== undefined)
+  if (outages === true) return outagePlan(drawn, choice)
   if (restores === true) return restorePlan(drawn, choice)
   if (wrongDisk !== undefined) return { ...quietPlan(drawn, wrongDisk.flushes), mayFork: wrongDisk.disk === 'snapshot' }
   // An earlier release has no marks, and the probes cannot lose its messages.

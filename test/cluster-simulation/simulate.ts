@@ -18,6 +18,8 @@ With --upgrade, nodes start on the release whose sources are in the folder.
 
 With --restores, the seeds restore nodes from backups of independent times, instead of injecting faults.
 
+With --outages, all machines lose power, and their logs lose different tails.
+
 With --partial faults, each seed injects one lasting fault, with the default timeouts. With --partial noise, it injects
 only disturbances to which the cluster must not react.
 
@@ -44,6 +46,7 @@ const { values } = parseArgs({
     upgrade: { type: 'string' },
     'wrong-disk': { type: 'string' },
     restores: { type: 'boolean', default: false },
+    outages: { type: 'boolean', default: false },
     partial: { type: 'string' },
     causes: { type: 'boolean', default: false },
     keep: { type: 'boolean', default: false },
@@ -55,7 +58,7 @@ if (values.help) {
   console.log(usage)
   process.exit()
 }
-const { bug, upgrade, restores, partial } = values
+const { bug, upgrade, restores, outages, partial } = values
 if (partial !== undefined && partial !== 'faults' && partial !== 'noise')
   throw new Error('--partial is faults or noise')
 if (bug !== undefined && !mutants.some(({ name }) => name === bug))
@@ -67,10 +70,12 @@ const simulate = await loadSimulator(bug, [
 ])
 const given =
   (restores ? ' --restores' : '') +
+  (outages ? ' --outages' : '') +
   (partial === undefined ? '' : ` --partial ${partial}`) +
   (bug === undefined ? '' : ` --bug ${bug}`) +
   (upgrade === undefined ? '' : ` --upgrade ${upgrade}`)
-const common: SimulationOptions = bug === undefined ? { restores, partial } : { restores, partial, bug }
+const common: SimulationOptions =
+  bug === undefined ? { restores, outages, partial } : { restores, outages, partial, bug }
 /** Number of delay variations that --shrink tries before it keeps a fault. */
 const mostLuck = 3
 /** A long run prints a progress line after this many seeds. */

@@ -122,6 +122,7 @@ export function partitionRecords(
       lastKnownElr: [],
       addingReplicas: [],
       removingReplicas: [],
+      lossEpoch: undefined,
     }
   })
 }

@@ -2,7 +2,7 @@
  * The state of the cluster at one offset of the metadata log. An image is immutable. Replaying records creates a new
  * image that shares the unchanged parts.
  */
-import type { BrokerEpoch, Epoch, NodeId, Offset, ProducerId, TopicId } from '../../common/ids.ts'
+import type { BrokerEpoch, Epoch, NodeId, Offset, ProducerId, TopicId, LeaderEpoch } from '../../common/ids.ts'
 import type { ConfigResourceType, MetadataVoter, PartitionRecord, RegisterBrokerRecord } from './records.ts'
 import { emptySecurity, type SecurityImage } from './security-image.ts'
 import type { SuccessorCounts } from './successors.ts'
@@ -16,7 +16,10 @@ export interface BrokerImage extends Omit<RegisterBrokerRecord, 'type' | 'broker
 }
 
 /** A partition. */
-export type PartitionImage = Omit<PartitionRecord, 'type' | 'topicId'>
+export interface PartitionImage extends Omit<PartitionRecord, 'type' | 'topicId' | 'lossEpoch'> {
+  /** The leader epoch of the last election that may have lost acknowledged records, if there was one. */
+  readonly lossEpoch?: LeaderEpoch | undefined
+}
 
 /** A topic; `partitions[i].partition` is i. */
 export interface TopicImage {

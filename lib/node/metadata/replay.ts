@@ -19,6 +19,7 @@ import type { ConfigRecord, MetadataRecord, PartitionChangeRecord, PartitionReco
 import { SecurityDraft } from './security-image.ts'
 import { SuccessorsDraft } from './successors.ts'
 import { complete, forEachStep, type Steps } from '../../common/steps.ts'
+import { isLossyElection } from './record-loss.ts'
 
 /** The new image, and what has changed in it. */
 export interface ReplayResult {
@@ -56,7 +57,8 @@ export function* imageOf(records: Iterable<MetadataRecord>, endOffset: Offset, e
 
 /** Applies a change to a partition. */
 export function applyPartitionChange(before: PartitionImage, change: PartitionChangeRecord): PartitionImage {
-  return {
+  const lossEpoch = isLossyElection(change) ? before.leaderEpoch + 1 : before.lossEpoch
+  const after = {
     partition: before.partition,
     replicas: change.replicas ?? before.replicas,
     isr: change.isr ?? before.isr,
@@ -68,6 +70,7 @@ export function applyPartitionChange(before: PartitionImage, change: PartitionCh
     addingReplicas: change.addingReplicas ?? before.addingReplicas,
     removingReplicas: change.removingReplicas ?? before.removingReplicas,
   }
+  return lossEpoch === undefined ? after : { ...after, lossEpoch }
 }
 
 /** An image under construction. */
@@ -252,13 +255,13 @@ class Draft {
     return copy
   }
 
-  #addPartition({ type: _, topicId, ...partition }: PartitionRecord): void {
+  #addPartition({ type: _, topicId, lossEpoch, ...partition }: PartitionRecord): void {
     const partitions = this.#partitionsDraft(topicId)
     assert(
       partition.partition === partitions.length,
       `partition ${partition.partition} of topic ${topicId} is out of order`,
     )
-    partitions.push(partition)
+    partitions.push(lossEpoch === undefined ? partition : { ...partition, lossEpoch })
     this.#successors.add(partition.replicas)
   }
 

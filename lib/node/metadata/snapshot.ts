@@ -14,7 +14,8 @@ export function* snapshotRecords(image: MetadataImage): Generator<MetadataRecord
   for (const broker of image.brokers.values()) yield { type: 'registerBroker', ...broker }
   for (const { topicId, name, partitions } of image.topicsById.values()) {
     yield { type: 'topic', topicId, name }
-    for (const partition of partitions) yield { type: 'partition', topicId, ...partition }
+    for (const partition of partitions)
+      yield { type: 'partition', topicId, ...partition, lossEpoch: partition.lossEpoch }
   }
   for (const [key, values] of image.configs) {
     const slash = key.indexOf('/')

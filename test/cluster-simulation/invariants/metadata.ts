@@ -4,6 +4,7 @@ import type { MetadataImage } from '../../../lib/node/metadata/image.ts'
 import { imageProblems } from '../../../lib/node/metadata/snapshot.ts'
 import type { Fail, Internals, Invariants } from './internals.ts'
 import { complete } from '../../../lib/common/steps.ts'
+import { earlier } from '../releases.ts'
 
 export class Metadata implements Invariants {
   readonly #internals: Internals
@@ -61,6 +62,8 @@ export function firstDifference(one: unknown, other: unknown, equal?: WeakMap<ob
   if (equal?.get(other) === one || equal?.get(one) === other) return undefined
   const [ones, others] = [fieldsOf(one), fieldsOf(other)]
   for (const key in { ...ones, ...others }) {
+    // The snapshots of earlier releases omit this field.
+    if (key === 'lossEpoch' && earlier !== undefined) continue
     const path = firstDifference(ones[key], others[key], equal)
     if (path !== undefined) return `.${key}${path}`
   }

@@ -166,6 +166,7 @@ export class ScriptShard {
       version: 0,
       topicId: () => undefined,
       topicName: () => undefined,
+      leaderEpoch: () => undefined,
       partitionCount: () => undefined,
       names: () => [],
     }

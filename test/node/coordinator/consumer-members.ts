@@ -71,6 +71,7 @@ export class Coordinator {
         version: this.#version,
         topicId: (name) => (this.topics.has(name) ? idOf(name) : undefined),
         topicName: (topicId) => (this.topics.has(topicId.slice(3)) ? topicId.slice(3) : undefined),
+        leaderEpoch: () => undefined,
         partitionCount: (name) => this.topics.get(name),
         names: () => this.topics.keys(),
       },

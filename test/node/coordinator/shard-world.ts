@@ -112,6 +112,7 @@ export class ShardWorld {
         version,
         topicId: (name) => topics.get(name)?.id,
         topicName: (id) => [...topics].find(([, topic]) => topic.id === id)?.[0],
+        leaderEpoch: () => undefined,
         partitionCount: (name) => topics.get(name)?.partitions,
         names: () => topics.keys(),
       },

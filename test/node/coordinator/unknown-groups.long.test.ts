@@ -92,6 +92,7 @@ class Plain {
       version: 1,
       topicId: () => undefined,
       topicName: () => undefined,
+      leaderEpoch: () => undefined,
       partitionCount: () => undefined,
       names: () => [],
     }

@@ -11,6 +11,7 @@ import type {
   ShareGroupRecord,
   StoredClassicMember,
   TopicPartitions,
+  CommittedOffset,
 } from '../../coordinator/groups/records.ts'
 import { codec } from '../../../protocol/codec.ts'
 import {
@@ -171,7 +172,7 @@ function decode(type: number, key: Reader, value: Buffer | null): CoordinatorRec
         groupId: group,
         topic,
         partition,
-        value: readVersioned(offsetCommitValue, value, same),
+        value: readVersioned(offsetCommitValue, value, committedOffset),
       }
     }
     case types.groupMetadata:
@@ -310,4 +311,8 @@ function currentAssignment(value: Decoded<typeof currentAssignmentValue.fields>)
 /** Drops the epoch at which each partition was assigned, which Kafka stores but Samsa does not need. */
 function withoutEpochs({ topicId, partitions }: TopicPartitions): TopicPartitions {
   return { topicId, partitions }
+}
+
+function committedOffset({ commitEpoch, ...value }: Required<Omit<CommittedOffset, 'inheritedFrom'>>): CommittedOffset {
+  return commitEpoch === -1 ? value : { ...value, commitEpoch }
 }

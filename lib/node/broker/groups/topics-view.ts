@@ -1,7 +1,8 @@
 /** The topics of the metadata image, as group coordinators see them. */
-import type { TopicId } from '../../../common/ids.ts'
+import type { TopicId, LeaderEpoch } from '../../../common/ids.ts'
 import type { TopicsView } from '../../coordinator/groups/shard-types.ts'
 import type { MetadataDelta, MetadataImage } from '../../metadata/image.ts'
+import { mayHaveLostSince } from '../../metadata/record-loss.ts'
 
 /** A view of the topics in the latest image. `version` changes only when topics or their partition counts change. */
 export class ImageTopics implements TopicsView {
@@ -40,6 +41,14 @@ export class ImageTopics implements TopicsView {
 
   partitionCount(name: string): number | undefined {
     return this.#image.topicsByName.get(name)?.partitions.length
+  }
+
+  leaderEpoch(name: string, partition: number): LeaderEpoch | undefined {
+    return this.#image.topicsByName.get(name)?.partitions[partition]?.leaderEpoch
+  }
+
+  mayHaveLostSince(name: string, partition: number, epoch: LeaderEpoch): boolean {
+    return mayHaveLostSince(this.#image.topicsByName.get(name)?.partitions[partition], epoch)
   }
 
   names(): Iterable<string> {

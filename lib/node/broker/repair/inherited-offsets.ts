@@ -1,7 +1,7 @@
 /**
- * Caps the group offsets that were committed before `samsa quorum recover` at the end of the records that survived the
- * recovery (`recoveryOffset`). A higher offset refers to lost records, and would make the group skip the records that
- * have taken their place.
+ * Caps the group offsets that were committed before `samsa quorum recover`, or before an election that may have lost
+ * records, at the end of the records that survived (`recoveryOffset`). A higher offset refers to lost records, and
+ * would make the group skip the records that have taken their place.
  */
 import type { OffsetFetchRequest, OffsetFetchResponse } from '../../coordinator/groups/requests.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
@@ -16,10 +16,10 @@ export async function limitInheritedOffsets(
 ): Promise<OffsetFetchResponse> {
   const inherited = response.topics.flatMap(({ topic, partitions }) =>
     partitions.flatMap((fetched) => {
-      const { partition, inheritedFrom: generation } = fetched
+      const { partition, inheritedFrom: generation, lostAfter } = fetched
       const image = topicsByName.get(topic)
-      if (generation === undefined || image?.partitions[partition] === undefined) return []
-      return { topicId: image.topicId, partition, generation, fetched }
+      if ((generation ?? lostAfter) === undefined || image?.partitions[partition] === undefined) return []
+      return { topicId: image.topicId, partition, generation, lostAfter, fetched }
     }),
   )
   if (inherited.length === 0) return response

@@ -1,18 +1,18 @@
 /**
- * The questions that brokers ask partition leaders after `samsa quorum recover`, because the logs may have been copied
- * at different times. The responses derive from the logs, so the repair stores no additional state.
+ * The questions that brokers ask partition leaders after `samsa quorum recover`, or after an election that may have
+ * lost records, because the logs may then end at different times. The responses derive from the logs.
  */
 import { generationOf } from '../../../common/generations.ts'
-import type { Millis, NodeId, Offset, ProducerId, TopicPartition } from '../../../common/ids.ts'
+import type { Millis, NodeId, Offset, TopicPartition, LeaderEpoch } from '../../../common/ids.ts'
 import { addTo } from '../../../common/lists.ts'
 import { bool, list, message, optional, sint32, sint64, text, type ValueOf } from '../../../common/message.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 import { messageCodec } from '../../rpc/message-codec.ts'
 import { type Payload, PeerError } from '../../rpc/types.ts'
-import type { PartitionLog } from '../../../../storage/types.ts'
 import type { LocalReplicas } from '../local-replicas.ts'
 import type { AskNode } from '../transactions/transaction-coordinator-service.ts'
 import { transactionsTopic } from '../transactions/transaction-coordinator.ts'
+import { recoveryOffset } from './recovery-offset.ts'
 
 const question = message({
   topicId: [1, text],
@@ -20,20 +20,34 @@ const question = message({
   leaderEpoch: [3, sint32],
   /** The recovery generation to pass to `recoveryOffset`. If it is omitted, the query asks for open transactions. */
   generation: [4, optional(sint32)],
+  lostAfter: [5, optional(sint32)],
 })
-const result = message({ isKnown: [1, bool], offset: [2, sint64], producerIds: [3, list(sint64)] })
+const openTransaction = message({
+  producerId: [1, sint64],
+  producerEpoch: [2, sint32],
+  isDecided: [3, bool],
+  partitions: [4, list(message({ topic: [1, text], partitions: [2, list(sint32)] }))],
+})
+const result = message({
+  isKnown: [1, bool],
+  offset: [2, sint64],
+  producerIds: [3, list(sint64)],
+  open: [4, list(openTransaction)],
+})
 export const requestCodec = messageCodec(message({ questions: [1, list(question)] }))
 export const responseCodec = messageCodec(message({ results: [1, list(result)] }))
 
 type Question = ValueOf<typeof question>
+type OpenTransaction = ValueOf<typeof openTransaction>
 type Result = ValueOf<typeof result>
 
-const unknown: Result = { isKnown: false, offset: -1, producerIds: [] }
+const unknown: Result = { isKnown: false, offset: -1, producerIds: [], open: [] }
 const timeoutMs: Millis = 2000
 
-/** A partition, and the recovery generation in which a group stored its offset for that partition. */
+/** A partition, and the recovery generation or the leader epoch in which a group stored its offset for it. */
 export interface InheritedPosition extends TopicPartition {
-  readonly generation: number
+  readonly generation: number | undefined
+  readonly lostAfter: LeaderEpoch | undefined
 }
 
 /** Dependencies of the queries. */
@@ -41,18 +55,17 @@ export interface RepairQueryDeps {
   readonly nodeId: NodeId
   readonly image: () => MetadataImage
   readonly replicas: Pick<LocalReplicas, 'find'>
-  /** Lists the producers with unfinished transactions in a coordinator's partition, unless it is still loading. */
-  readonly openProducers: (partition: number) => readonly ProducerId[] | undefined
+  /** Lists the unfinished transactions in a coordinator's partition, unless it is still loading. */
+  readonly openProducers: (partition: number) => readonly OpenTransaction[] | undefined
   readonly askNode: AskNode | undefined
 }
 
-/**
- * Returns the recovery offset of a generation: the end of the records that survived the quorum recovery which ended
- * that generation. The records of later generations start at this offset.
- */
-export function recoveryOffset({ epochs, logEndOffset }: PartitionLog, generation: number): Offset {
-  return epochs.entries.find(({ epoch }) => generationOf(epoch) > generation)?.startOffset ?? logEndOffset
-}
+/** Returns whether a coordinator will end a transaction that is open in a partition. */
+export type IsCoordinated = (
+  producer: Pick<OpenTransaction, 'producerId' | 'producerEpoch'>,
+  topic: string,
+  partition: number,
+) => boolean
 
 /** Sends and handles the queries of one broker. */
 export class RepairQueries {
@@ -67,20 +80,32 @@ export class RepairQueries {
    * sets no limit.
    */
   async recoveryOffsets(positions: readonly InheritedPosition[]): Promise<readonly (Offset | undefined)[]> {
-    const results = await this.#askLeaders(positions, { ...unknown, isKnown: true, offset: Infinity })
+    const questions = positions.map((position) => ({
+      ...position,
+      generation: position.generation ?? generationOf(position.lostAfter ?? 0),
+    }))
+    const results = await this.#askLeaders(questions, { ...unknown, isKnown: true, offset: Infinity })
     return results.map(({ isKnown, offset }) => (isKnown ? offset : undefined))
   }
 
-  /** Returns the producers whose transactions a coordinator will end, or undefined unless all coordinators respond. */
-  async coordinatedProducers(): Promise<ReadonlySet<ProducerId> | undefined> {
+  /** Asks the coordinators for their unfinished transactions. Returns undefined unless all of them respond. */
+  async coordinatedProducers(): Promise<IsCoordinated | undefined> {
     const { topicId = '', partitions = [] } = this.#deps.image().topicsByName.get(transactionsTopic) ?? {}
     const results = await this.#askLeaders(
-      partitions.map(({ partition }) => ({ topicId, partition, generation: undefined })),
+      partitions.map(({ partition }) => ({ topicId, partition, generation: undefined, lostAfter: undefined })),
       unknown,
     )
-    return results.every(({ isKnown }) => isKnown)
-      ? new Set(results.flatMap(({ producerIds }) => producerIds))
-      : undefined
+    if (!results.every(({ isKnown }) => isKnown)) return undefined
+    const producerIds = new Set(results.flatMap((received) => received.producerIds))
+    const transactions = new Map(results.flatMap(({ open }) => open).map((open) => [open.producerId, open]))
+    return ({ producerId, producerEpoch }, topic, partition) => {
+      const open = transactions.get(producerId)
+      // Earlier releases send only the ids.
+      if (open === undefined) return producerIds.has(producerId)
+      // A busy producer always has a transaction, but that may be a later one.
+      if (!open.isDecided && open.producerEpoch > producerEpoch) return false
+      return open.partitions.some((named) => named.topic === topic && named.partitions.includes(partition))
+    }
   }
 
   /** Responds to another broker. Throws MalformedMessageError. */
@@ -93,9 +118,10 @@ export class RepairQueries {
     const partition = this.#deps.replicas.find(asked, 'leader', asked.leaderEpoch)
     if (typeof partition === 'string') return unknown
     if (asked.generation !== undefined)
-      return { ...unknown, isKnown: true, offset: recoveryOffset(partition.log, asked.generation) }
-    const producerIds = this.#deps.openProducers(asked.partition)
-    return producerIds === undefined ? unknown : { ...unknown, isKnown: true, producerIds }
+      return { ...unknown, isKnown: true, offset: recoveryOffset(partition.log, asked.generation, asked.lostAfter) }
+    const open = this.#deps.openProducers(asked.partition)
+    if (open === undefined) return unknown
+    return { ...unknown, isKnown: true, producerIds: open.map(({ producerId }) => producerId), open }
   }
 
   /** Sends one request to each leader, and returns the results in the order of the questions. */

@@ -164,7 +164,11 @@ export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T>
 
   #startLoading(): void {
     this.#unload('NOT_COORDINATOR')
-    const load: Load = { cancelled: false, generation: generationOf(this.partition.leaderEpoch) }
+    const load: Load = {
+      cancelled: false,
+      generation: generationOf(this.partition.leaderEpoch),
+      lossEpoch: this.partition.image?.lossEpoch,
+    }
     this.#state = { kind: 'loading', leaderEpoch: this.partition.leaderEpoch, load }
     void this.#load(this.partition.leaderEpoch, load)
   }

@@ -16,6 +16,8 @@ export interface Load {
   cancelled: boolean
   /** The recovery generation of the leader epoch in which the shard will serve. */
   readonly generation: number
+  /** See `PartitionImage.lossEpoch`. */
+  readonly lossEpoch: number | undefined
 }
 
 const readBytes = 256 * 1024
@@ -64,7 +66,8 @@ async function replayBatch<T extends ShardTypes>(
 ): Promise<void> {
   const producer = isTransactional(batch) ? producerId(batch) : undefined
   const generation = generationOf(partitionLeaderEpoch(batch))
-  const inheritedFrom = generation < load.generation ? generation : undefined
+  const precedesLoss = format.repairsOwnLoss === true && partitionLeaderEpoch(batch) < (load.lossEpoch ?? -1)
+  const inheritedFrom = generation < load.generation || precedesLoss ? generation : undefined
   const cursor = new RecordCursor(batch, recordsSection(batch))
   while (cursor.next()) {
     const { key, value, offset } = cursor

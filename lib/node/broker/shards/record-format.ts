@@ -19,6 +19,8 @@ export type ReadRecord<Rec> =
 export interface CoordinatorFormat<T extends ShardTypes> {
   /** The name of the shards' contents, such as "groups", for log messages. */
   readonly contents: string
+  /** Whether records from before a loss in their own log are replayed like those from before a quorum recovery. */
+  readonly repairsOwnLoss?: true
   encode(record: T['record']): RecordBytes
   decode(key: Buffer | null, value: Buffer | null): ReadRecord<T['record']>
   /** A cheap upper bound for the encoded size; may be Infinity. */

@@ -8,7 +8,7 @@ import type { NodeId, TopicPartition } from '../../../common/ids.ts'
 import type { StateRequest, StateResponse } from '../../coordinator/share/state/requests.ts'
 import { createStateShard, type StateContext, type StateShardTypes } from '../../coordinator/share/state/shard.ts'
 import { noState, shareKeyText } from '../../coordinator/share/state/share-state.ts'
-import type { MetadataDelta, MetadataImage } from '../../metadata/image.ts'
+import type { MetadataDelta, MetadataImage, PartitionImage } from '../../metadata/image.ts'
 import type { Payload } from '../../rpc/types.ts'
 import type { LogStore } from '../../../../storage/types.ts'
 import type { LocalGroupCoordinator } from '../groups/group-coordinator.ts'
@@ -41,6 +41,7 @@ import {
 } from './types.ts'
 import type { RepairQueries } from '../repair/repair-queries.ts'
 import type { Turns } from '../../../io/turns.ts'
+import { mayHaveLostSince } from '../../metadata/record-loss.ts'
 
 /** The configs of share groups. */
 export interface ShareOptions {
@@ -87,7 +88,11 @@ export class ShareService implements LocalShareGroups {
     const { logs, clock, turns, logger, replicas } = deps
     this.#deps = deps
     this.#image = image
-    const context: StateContext = { partitionExists: (topicPartition) => this.#leaderOf(topicPartition) !== undefined }
+    const context: StateContext = {
+      partitionExists: (topicPartition) => this.#leaderOf(topicPartition) !== undefined,
+      leaderEpoch: (topicPartition) => this.#partitionOf(topicPartition)?.leaderEpoch,
+      mayHaveLostSince: (topicPartition, epoch) => mayHaveLostSince(this.#partitionOf(topicPartition), epoch),
+    }
     const format = {
       format: stateFormat,
       makeShard: createStateShard,
@@ -168,7 +173,7 @@ export class ShareService implements LocalShareGroups {
       const response = await this.#coordinator.handle(key, request, undefined)
       if (response.inheritedFrom === undefined) return response
       const [recoveryOffset] = await this.#deps.repair.recoveryOffsets([
-        { ...request.key, generation: response.inheritedFrom },
+        { ...request.key, generation: response.inheritedFrom, lostAfter: response.lostAfter },
       ])
       if (recoveryOffset === undefined) return response
       return await this.#coordinator.handle(key, { ...request, recoveryOffset }, undefined)
@@ -184,6 +189,9 @@ export class ShareService implements LocalShareGroups {
   }
 
   async #handleCall(call: ShareCall): Promise<CallResult> {
+    // A read stores the leader's epoch, so the coordinator must first know whether that election has lost records.
+    if (call.kind === 'read' && call.state.leaderEpoch > (this.#partitionOf(call.key)?.leaderEpoch ?? Infinity))
+      return { ...emptyResult, error: 'COORDINATOR_LOAD_IN_PROGRESS' }
     return { ...emptyResult, ...(await ('state' in call ? this.handleState(call) : this.#handleAsLeader(call))) }
   }
 
@@ -201,7 +209,11 @@ export class ShareService implements LocalShareGroups {
   }
 
   /** Returns the leader of a partition, which may be -1, or undefined if the partition does not exist. */
-  #leaderOf({ topicId, partition }: TopicPartition): NodeId | undefined {
-    return this.#image.topicsById.get(topicId)?.partitions[partition]?.leader
+  #leaderOf(topicPartition: TopicPartition): NodeId | undefined {
+    return this.#partitionOf(topicPartition)?.leader
+  }
+
+  #partitionOf({ topicId, partition }: TopicPartition): PartitionImage | undefined {
+    return this.#image.topicsById.get(topicId)?.partitions[partition]
   }
 }

@@ -19,10 +19,12 @@ export const stateFormat: CoordinatorFormat<StateShardTypes> = {
   isRead: ({ kind }) => kind === 'summary',
 }
 
-function encode({ key, value }: StateRecord): RecordBytes {
+function encode({ key, value, resetEpoch = -1 }: StateRecord): RecordBytes {
   return {
     key: encodePrefixed(snapshotKeyType, shareSnapshotKey, 0, key),
-    value: value && encodePrefixed(0, shareSnapshotValue, 0, { ...value, deliveryCompleteCount: storedCount(value) }),
+    value:
+      value &&
+      encodePrefixed(0, shareSnapshotValue, 0, { ...value, resetEpoch, deliveryCompleteCount: storedCount(value) }),
   }
 }
 
@@ -37,9 +39,11 @@ function decode(key: Buffer | null, value: Buffer | null): ReadRecord<StateRecor
     const reader = new Reader(key)
     const type = reader.int16()
     if (type !== snapshotKeyType) return { kind: 'other', type }
+    const fields = readVersioned(shareSnapshotValue, value, (decoded) => decoded)
     const record = {
       key: codec(shareSnapshotKey, 0).decode(reader),
-      value: readVersioned(shareSnapshotValue, value, stateOf),
+      value: fields && stateOf(fields),
+      ...(fields === null || fields.resetEpoch === -1 ? {} : { resetEpoch: fields.resetEpoch }),
     }
     return { kind: 'record', record }
   } catch (error) {

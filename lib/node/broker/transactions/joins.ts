@@ -9,6 +9,7 @@ import type { Clock } from '../../../common/deps.ts'
 import type { ProducerState } from '../../../../storage/state/producer-states.ts'
 import type { LocalReplicas } from '../local-replicas.ts'
 import type { Participation } from './types.ts'
+import { hasLostMarker } from '../repair/recovery-offset.ts'
 
 /** A producer in a transaction. */
 export interface TransactionalProducer {
@@ -123,6 +124,10 @@ export class TransactionJoins {
     const key = keyOf(topicPartition, producer)
     const join = this.#joins.get(key)
     if (join?.error !== 'NONE' || join.producerEpoch !== producer.producerEpoch || hasEnded(join, state))
+      return 'CONCURRENT_TRANSACTIONS'
+    // The batch would otherwise become part of the earlier transaction, which the repair is about to abort.
+    const partition = this.#deps.replicas.get(topicPartition)
+    if (partition !== undefined && hasLostMarker(partition, producer.producerId, producer.producerEpoch))
       return 'CONCURRENT_TRANSACTIONS'
     if (sequence > join.sequence) return 'OUT_OF_ORDER_SEQUENCE_NUMBER'
     this.#joins.delete(key)

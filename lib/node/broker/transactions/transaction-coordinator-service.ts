@@ -181,11 +181,11 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
   }
 
   /** See `RepairQueryDeps.openProducers`. */
-  openProducers(partition: number): readonly ProducerId[] | undefined {
+  openProducers(partition: number): readonly (ListedTransaction & { readonly isDecided: boolean })[] | undefined {
     const open = this.#service
       .listShard(partition)
       ?.filter((listed) => listed.state === 'Ongoing' || isPrepared(listed))
-    return open?.map(({ producerId }) => producerId)
+    return open?.map((listed) => ({ ...listed, isDecided: listed.state !== 'Ongoing' }))
   }
 
   coordinatorOf(transactionalId: string): { readonly error: ErrorName; readonly nodeId: NodeId } {

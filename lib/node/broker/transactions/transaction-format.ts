@@ -23,6 +23,7 @@ const valueVersion = 1
 /** The record format of `__transaction_state`. */
 export const transactionFormat: CoordinatorFormat<TransactionShardTypes> = {
   contents: 'transactions',
+  repairsOwnLoss: true,
   encode: encodeTransaction,
   decode: decodeTransaction,
   maxBytes: () => Infinity,

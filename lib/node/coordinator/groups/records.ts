@@ -24,6 +24,8 @@ export interface CommittedOffset {
   readonly expireTimestamp: Timestamp
   /** The zero UUID if the client sent only the name and the topic was unknown. */
   readonly topicId: TopicId
+  /** The partition's leader epoch at the time of the commit. Earlier releases did not store it. */
+  readonly commitEpoch?: LeaderEpoch
   /** The recovery generation of the commit, if `samsa quorum recover` has run since. This field is not stored. */
   readonly inheritedFrom?: number
 }

@@ -169,6 +169,8 @@ export interface OffsetFetchResponse extends ErrorResponse {
       readonly error: ErrorName
       /** See `CommittedOffset.inheritedFrom`. */
       readonly inheritedFrom?: number
+      /** The leader epoch of the commit, if the partition may have lost records since. */
+      readonly lostAfter?: LeaderEpoch
     }[]
   }[]
 }

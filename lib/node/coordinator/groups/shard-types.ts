@@ -1,5 +1,5 @@
 /** The inputs and outputs of the group coordinator; see ../shard.ts. */
-import type { Millis, NamedPartitions, TopicId } from '../../../common/ids.ts'
+import type { Millis, NamedPartitions, TopicId, LeaderEpoch } from '../../../common/ids.ts'
 import type { CoordinatorShard, Now, ShardReply, ShardResult } from '../shard.ts'
 import type { CoordinatorRecord } from './records.ts'
 import type { Caller, GroupResponse, GroupRequest, ListedGroup } from './requests.ts'
@@ -44,6 +44,10 @@ export interface TopicsView {
   /** undefined if the topic does not exist. */
   partitionCount(name: string): number | undefined
   names(): Iterable<string>
+  /** undefined if the partition does not exist. */
+  leaderEpoch(name: string, partition: number): LeaderEpoch | undefined
+  /** Whether an election after `epoch` may have lost records of the partition. */
+  mayHaveLostSince(name: string, partition: number, epoch: LeaderEpoch): boolean
 }
 
 /** Time, topics and configs for one call. */

@@ -95,5 +95,7 @@ export interface ListedTransaction {
   readonly transactionalId: string
   readonly state: TransactionState
   readonly producerId: ProducerId
+  readonly producerEpoch: number
+  readonly partitions: readonly NamedPartitions[]
   readonly startMs: Timestamp
 }

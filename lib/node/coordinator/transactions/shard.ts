@@ -44,8 +44,8 @@ export function createTransactionShard(): TransactionShard {
     metadataChanged: (_deletedTopics, context) => run(context, () => undefined),
     list: () =>
       Array.from(state.transactions, ([transactionalId, transaction]): ListedTransaction => {
-        const { state, producerId, startMs } = transaction
-        return { transactionalId, state, producerId, startMs }
+        const { state, producerId, producerEpoch, partitions, startMs } = transaction
+        return { transactionalId, state, producerId, producerEpoch, partitions, startMs }
       }),
     // Requests wait for at most a second, so abandoned ones need no cleanup.
     abandon: () => undefined,

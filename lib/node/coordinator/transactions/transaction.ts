@@ -39,7 +39,7 @@ export interface Transaction {
   readonly startMs: Timestamp
   /** 2 if the producer gets a new epoch with each transaction (KIP-890), else 0. */
   readonly version: number
-  /** True if the outcome was decided before the last quorum recovery. This field is not stored. */
+  /** True if the outcome was decided before the last quorum recovery or loss of records. This field is not stored. */
   readonly isInherited?: true
 }
 
@@ -168,9 +168,10 @@ export function completed(transaction: Transaction, nowMs: Timestamp): Transacti
 }
 
 /**
- * Converts a record that was written before a quorum recovery. It becomes a tombstone, so that the transactional id
- * gets a new producer id, because partitions may have seen later epochs of the old one. A transaction whose markers are
- * still being written is kept, so that it can complete. The partition leaders abort undecided transactions.
+ * Converts a record that was written before a quorum recovery, or before its log may have lost records. It becomes a
+ * tombstone, so that the transactional id gets a new producer id, because partitions may have seen later epochs of the
+ * old one. A transaction whose markers are still being written is kept, so that it can complete. The partition leaders
+ * abort undecided transactions.
  */
 export function inheritedRecord({ transactionalId, value }: TransactionRecord): TransactionRecord {
   return { transactionalId, value: value !== null && isPrepared(value) ? { ...value, isInherited: true } : null }

@@ -113,3 +113,24 @@ t.test('markers from fenced producers and coordinators are rejected', async (t) 
   assertMatch(t, await f.produce(orders, plain), { error: 'INVALID_TXN_STATE' }, 'not in the transaction that is open')
   await f.broker.close()
 })
+
+t.test('after an election with a loss, a transaction without its marker is not merged with a later one', async (t) => {
+  const f = await heldBroker({ participation: willing })
+  const orders = await f.topic('orders')
+  await f.produce(orders, data(1, 0, 5), inTransaction)
+  const topic = f.quorum.image.topicsById.get(orders.topicId)
+  const leaderEpoch = topic.partitions[0].leaderEpoch + 2
+  f.quorum.put({
+    ...topic,
+    partitions: [{ ...topic.partitions[0], leaderEpoch, lossEpoch: leaderEpoch, partitionEpoch: 9 }],
+  })
+  await turns()
+  assertMatch(t, await f.produce(orders, data(1, 0, 6), inTransaction), { error: 'NOT_ENOUGH_REPLICAS' })
+  await end(f, orders, 1, { transactionVersion: 2, producerEpoch: 7 })
+  t.strictSame(seen(await f.fetch(orders, 0, { isolation: 'readCommitted' })), {
+    records: [0, 1],
+    aborted: [[1, 0]],
+    offsets: [2, 2],
+  })
+  await f.broker.close()
+})

@@ -5,7 +5,7 @@ import { createStateShard } from '../../../../lib/node/coordinator/share/state/s
 import { noState } from '../../../../lib/node/coordinator/share/state/share-state.ts'
 
 export const key = { groupId: 'g', topicId: 'topicAAAAAAAAAAAAAAAAA', partition: 0 }
-const context = { partitionExists: () => true }
+const context = { partitionExists: () => true, leaderEpoch: () => undefined, mayHaveLostSince: () => false }
 
 /** A share coordinator whose records go through their encoding into a log. */
 export class Coordinator {

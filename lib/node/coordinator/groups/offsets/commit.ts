@@ -82,11 +82,12 @@ function toOffsetRecord(
   const { topic, partition, offset, leaderEpoch } = committed
   const metadata = committed.metadata ?? ''
   const commitTimestamp = op.now.wallMs
-  // The format with an expiry time stores neither the epoch nor the topic id. Omit them here too, so that the in-memory
+  const commitEpoch = op.topics.leaderEpoch(topic, partition)
+  // The format with an expiry time stores neither epochs nor the topic id. Omit them here too, so that the in-memory
   // state matches what the next coordinator loads.
   const rest =
     expireTimestamp === -1
-      ? { leaderEpoch, topicId: resolveTopicId(op, committed) }
+      ? { leaderEpoch, topicId: resolveTopicId(op, committed), ...(commitEpoch === undefined ? {} : { commitEpoch }) }
       : { leaderEpoch: -1, topicId: zeroUuid }
   const value = { offset, metadata, commitTimestamp, expireTimestamp, ...rest }
   return { kind: 'offsetCommit', groupId, topic, partition, value }

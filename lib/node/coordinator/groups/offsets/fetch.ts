@@ -39,7 +39,9 @@ function fetchRequested(
       topic,
       partitions: partitions.map((partition) => {
         const committed = ofTopic?.get(partition)
-        return fetched(partition, committed && isOfTopic(committed, topic, op.topics) ? committed : undefined)
+        return committed && isOfTopic(committed, topic, op.topics)
+          ? withLoss(op, topic, partition, committed)
+          : fetched(partition, undefined)
       }),
     }
   })
@@ -50,10 +52,24 @@ function fetchAll(op: Operation, groupId: string): OffsetFetchResponse['topics']
   for (const [topic, ofTopic] of op.offsets.of(groupId)) {
     const partitions: FetchedPartition[] = []
     for (const [partition, committed] of ofTopic)
-      if (isOfTopic(committed, topic, op.topics)) partitions.push(fetched(partition, committed))
+      if (isOfTopic(committed, topic, op.topics)) partitions.push(withLoss(op, topic, partition, committed))
     if (partitions.length > 0) topics.push({ topic, partitions })
   }
   return topics
+}
+
+/** Marks an offset that may refer to lost records, so that the broker limits it. */
+function withLoss(
+  { topics }: Operation,
+  topic: string,
+  partition: number,
+  committed: CommittedOffset,
+): FetchedPartition {
+  const { commitEpoch: lostAfter } = committed
+  const result = fetched(partition, committed)
+  return lostAfter !== undefined && topics.mayHaveLostSince(topic, partition, lostAfter)
+    ? { ...result, lostAfter }
+    : result
 }
 
 function fetched(partition: number, committed: CommittedOffset | undefined): FetchedPartition {

@@ -31,6 +31,8 @@ export interface StateResponse {
    * recovery generation.
    */
   readonly inheritedFrom?: number
+  /** The leader epoch of the state, if the partition may have lost records since. `inheritedFrom` is set too. */
+  readonly lostAfter?: number
   readonly state: ShareState
 }
 

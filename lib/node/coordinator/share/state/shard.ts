@@ -4,7 +4,7 @@
  */
 import { unreachable } from '../../../../common/assert.ts'
 import type { ErrorName } from '../../../../common/errors.ts'
-import type { TopicPartition } from '../../../../common/ids.ts'
+import type { TopicPartition, LeaderEpoch } from '../../../../common/ids.ts'
 import type { CoordinatorShard, ShardReply, ShardResult } from '../../shard.ts'
 import { type StateRequest, type StateResponse, uninitializedError } from './requests.ts'
 import { deliveryStates, mergeProgress, noState, type ShareKey, shareKeyText, truncateProgress } from './share-state.ts'
@@ -15,11 +15,16 @@ import { generationOf } from '../../../../common/generations.ts'
 export interface StateRecord {
   readonly key: ShareKey
   readonly value: ShareState | null
+  /** The partition's leader epoch when the start offset was set, as long as no leader has stored its own epoch. */
+  readonly resetEpoch?: LeaderEpoch | undefined
 }
 
 /** The metadata for one call. */
 export interface StateContext {
   readonly partitionExists: (topicPartition: TopicPartition) => boolean
+  readonly leaderEpoch: (topicPartition: TopicPartition) => LeaderEpoch | undefined
+  /** Whether an election after `epoch` may have lost records of the partition. */
+  readonly mayHaveLostSince: (topicPartition: TopicPartition, epoch: LeaderEpoch) => boolean
 }
 
 /** The type parameters of a share coordinator shard. */
@@ -47,9 +52,9 @@ export function createStateShard(): CoordinatorShard<StateShardTypes> {
     string,
     StateRecord & { readonly value: ShareState; readonly generation: number | undefined }
   >()
-  const replay = ({ key, value }: StateRecord, generation?: number): void => {
+  const replay = ({ key, value, resetEpoch }: StateRecord, generation?: number): void => {
     if (value === null) stored.delete(shareKeyText(key))
-    else stored.set(shareKeyText(key), { key, value, generation })
+    else stored.set(shareKeyText(key), { key, value, resetEpoch, generation })
   }
   const apply = (records: StateRecord[], replies: ShardReply<StateShardTypes>[] = []): ShardResult<StateShardTypes> => {
     for (const record of records) replay(record)
@@ -63,11 +68,15 @@ export function createStateShard(): CoordinatorShard<StateShardTypes> {
     replay: (record, _offset, _producerId, inheritedFrom) => replay(record, inheritedFrom),
     loaded: deleteOrphans,
     handle: (request, _caller, token, context) => {
-      const { value, generation } = stored.get(shareKeyText(request.key)) ?? {}
+      const { value, generation, resetEpoch } = stored.get(shareKeyText(request.key)) ?? {}
       let before = value
-      if (value !== undefined && generation !== undefined && usesProgress.includes(request.kind)) {
-        const inheritedFrom = Math.max(generation, generationOf(value.leaderEpoch))
-        const answer = { error: 'COORDINATOR_LOAD_IN_PROGRESS', state: noState, inheritedFrom } as const
+      // Earlier releases stored no epoch with a reset, whose age is then unknown.
+      const epoch = resetEpoch ?? (value?.leaderEpoch === noState.leaderEpoch ? undefined : value?.leaderEpoch)
+      const loss =
+        epoch !== undefined && context.mayHaveLostSince(request.key, epoch) ? { lostAfter: epoch } : undefined
+      if (value !== undefined && (generation ?? loss) !== undefined && usesProgress.includes(request.kind)) {
+        const inheritedFrom = Math.max(generation ?? 0, generationOf(epoch ?? 0))
+        const answer = { error: 'COORDINATOR_LOAD_IN_PROGRESS', state: noState, inheritedFrom, ...loss } as const
         if (request.recoveryOffset === undefined) return apply([], [{ token, answer, when: 'now' }])
         before = truncateProgress(value, request.recoveryOffset)
       }
@@ -78,7 +87,7 @@ export function createStateShard(): CoordinatorShard<StateShardTypes> {
         error: isError ? outcome : 'NONE',
         state: (isRead ? (outcome ?? before) : undefined) ?? noState,
       } as const
-      const records = isError || outcome === undefined ? [] : [{ key: request.key, value: outcome }]
+      const records = isError || outcome === undefined ? [] : [recordOf(request, outcome, context)]
       return apply(records, [{ token, answer, when: 'committed' }])
     },
     tick: () => apply([]),
@@ -87,6 +96,11 @@ export function createStateShard(): CoordinatorShard<StateShardTypes> {
     list: () => Array.from(stored.values(), ({ key }) => key),
     abandon: () => undefined,
   }
+}
+
+function recordOf({ kind, key }: StateRequest, value: ShareState | null, context: StateContext): StateRecord {
+  const resetEpoch = kind === 'create' || kind === 'initialize' ? context.leaderEpoch(key) : undefined
+  return resetEpoch === undefined ? { key, value } : { key, value, resetEpoch }
 }
 
 function decide({ kind, key, state }: StateRequest, stored: ShareState | undefined, context: StateContext): Outcome {
