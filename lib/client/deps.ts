@@ -34,7 +34,7 @@ export interface ClientDeps {
   readonly clock: Clock
   readonly random: Random
   /** The budget of the node whose event loop the client shares. */
-  readonly turns?: Turns
+  readonly turns?: Turns | undefined
   /** The SASL authenticator, or undefined if the client does not authenticate. */
   readonly login?: Login | undefined
   /** Limits the memory of the only consumer that uses this client. */
