@@ -138,7 +138,8 @@ async function storeOf(connection: Connection, broker: NodeId): Promise<BrokerFa
   return { ...store, missingFiles, firstMissingFile, unreadableFile }
 }
 
-async function trendOf(connection: Connection, nodeId: NodeId): Promise<BrokerFacts['trend']> {
+/** Returns what a broker has observed over time. Throws KafkaError. */
+export async function trendOf(connection: Connection, nodeId: NodeId): Promise<NonNullable<BrokerFacts['trend']>> {
   const response = await connection.request(describeTrends, {}, extension)
   checkCode(response.errorCode, connection.address, null)
   return { ...response, nodeId }

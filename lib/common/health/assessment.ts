@@ -86,6 +86,7 @@ function warningFacts(
         : { ...partition, replicas: partition.replicas.filter((id) => !partition.removing.includes(id)) },
     ),
     inMaintenance: nodesInMaintenance(facts),
+    losses: trends,
     disks: trends,
     absences: absences.filter(({ nodeId }) => absent.some(({ id }) => id === nodeId)),
     revivals: new Map(absent.map((node) => [node.id, revivalOf(node, facts)])),

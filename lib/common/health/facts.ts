@@ -7,7 +7,7 @@ import type { Fault } from '../faults.ts'
 import type { NodeId } from '../ids.ts'
 import type { PartitionReplicas } from '../partition-problems.ts'
 import type { BrokerHealth } from './reports.ts'
-import type { DiskTrend, WarningFacts } from './warning.ts'
+import type { DiskTrend, WarningFacts, LossReport } from './warning.ts'
 
 /** The volume of a broker's data directory. */
 export interface DiskFacts {
@@ -40,7 +40,7 @@ export interface BrokerFacts {
   readonly isCordoned: boolean | null
   readonly verdicts: BrokerHealth | null
   readonly store: StoreEntry | null
-  readonly trend: (DiskTrend & Pick<WarningFacts, 'absences' | 'inMaintenance'>) | null
+  readonly trend: (DiskTrend & LossReport & Pick<WarningFacts, 'absences' | 'inMaintenance'>) | null
   readonly faults: readonly Fault[] | null
 }
 

@@ -3,7 +3,14 @@ import type { Millis, NodeId } from '../ids.ts'
 
 /** A condition that may lead to an outage. */
 export interface Warning {
-  readonly kind: 'diskFilling' | 'longAbsence' | 'quorumInRack' | 'partitionsInRack' | 'leaderImbalance' | 'maintenance'
+  readonly kind:
+    | 'possibleLoss'
+    | 'diskFilling'
+    | 'longAbsence'
+    | 'quorumInRack'
+    | 'partitionsInRack'
+    | 'leaderImbalance'
+    | 'maintenance'
   /** The nodes that the warning is about, if any. */
   readonly nodes: readonly NodeId[]
   /** A phrase of a few words. */
@@ -22,6 +29,13 @@ export interface DiskTrend {
   readonly growthBytes: number
   /** The topics that have grown most, in descending order. */
   readonly topics: readonly { readonly name: string; readonly growthBytes: number }[]
+}
+
+/** The recent elections that may have lost records. The schema of DescribeTrends explains the fields. */
+export interface LossReport {
+  readonly lossCount: number
+  readonly lossAgeMs: Millis
+  readonly lossPartitions: readonly { readonly topic: string; readonly partition: number }[]
 }
 
 /** A partition, with the replicas that it will have after any reassignment in progress. */
@@ -43,6 +57,7 @@ export interface WarningFacts {
   readonly voters: readonly NodeId[]
   readonly partitions: readonly PlacedPartition[]
   readonly inMaintenance: readonly NodeId[]
+  readonly losses: readonly LossReport[]
   readonly disks: readonly DiskTrend[]
   /** Lower bounds for the time for which nodes have been down. A node may be listed once for each observer. */
   readonly absences: readonly { readonly nodeId: NodeId; readonly absentMs: Millis }[]

@@ -6,7 +6,7 @@ import { enumeration } from '../enumeration.ts'
 import type { Millis, NodeId } from '../ids.ts'
 import { bytes, count, duration, plural } from '../quantities.ts'
 import { rackWarnings } from './rack-warnings.ts'
-import type { DiskTrend, Warning, WarningFacts } from './warning.ts'
+import type { DiskTrend, Warning, WarningFacts, LossReport } from './warning.ts'
 
 /** A node that is down for this long is unlikely to be merely restarting. */
 const longAbsenceMs: Millis = 15 * 60_000
@@ -20,12 +20,27 @@ const maxNamedTopics = 3
 /** Returns the warnings, the most urgent first. */
 export function healthWarnings(facts: WarningFacts): readonly Warning[] {
   return [
+    ...lossWarning(facts.losses),
     ...facts.disks.flatMap(diskWarning),
     ...absenceWarnings(facts),
     ...rackWarnings(facts),
     ...leaderWarning(facts),
     ...facts.inMaintenance.map(maintenanceWarning),
   ]
+}
+
+/** Returns a warning from the most complete report, because brokers keep different parts of the metadata log. */
+export function lossWarning(reports: readonly LossReport[]): readonly Warning[] {
+  const [report] = reports.filter(({ lossCount }) => lossCount > 0).sort((a, b) => b.lossCount - a.lossCount)
+  if (report === undefined) return []
+  const { lossCount, lossAgeMs, lossPartitions } = report
+  const names = lossPartitions.map(({ topic, partition }) => `${topic}/${partition}`)
+  const others = lossCount > names.length ? [`${count(lossCount - names.length)} more`] : []
+  const summary = `${plural(lossCount, 'partition')} may have lost acknowledged records`
+  const list = names.length === 0 ? '' : `: ${enumeration([...names, ...others])}`
+  const time = lossAgeMs < 60_000 ? 'less than a minute' : duration(lossAgeMs)
+  const message = `${summary}${list}. No replica was known to be complete at an election ${time} ago. To survive a power loss, set log.flush.before.ack=true on all brokers.`
+  return [{ kind: 'possibleLoss', nodes: [], summary, message, command: `samsa explain ${names[0] ?? 'TOPIC'}` }]
 }
 
 function diskWarning({ nodeId, freeBytes, observedMs, growthBytes, topics }: DiskTrend): readonly Warning[] {

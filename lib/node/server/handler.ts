@@ -82,7 +82,7 @@ export interface Services {
   readonly logger: Logger
   /** Undefined if the levels of the logger cannot be changed. */
   readonly logLevels?: LogLevels | undefined
-  readonly trends: Pick<Trends, 'diskGrowth' | 'absences'>
+  readonly trends: Pick<Trends, 'diskGrowth' | 'absences' | 'losses'>
   /** Returns the `NodeReport` of any node as JSON. Throws ApiError. */
   nodeReport(nodeId: NodeId): Promise<Uint8Array>
   /** Path of the data directory, as DescribeLogDirs shows it. */

@@ -19,5 +19,11 @@ export const describeTrends = api(10051, 'DescribeTrends', '0', '0+', {
     absences: array('0+', { nodeId: int32('0+'), absentMs: int64('0+') }),
     /** The nodes in maintenance mode. DescribeConfigs is not enough, because earlier releases hide unknown configs. */
     inMaintenance: listOf('0+', int32),
+    /** The number of partitions whose recent elections may have lost acknowledged records. */
+    lossCount: int32('0+', { default: 0, tag: 0 }),
+    /** The time since the last of those elections. */
+    lossAgeMs: int64('0+', { default: 0, tag: 1 }),
+    /** Some of those partitions, among those that the client may describe. */
+    lossPartitions: array('0+', { topic: string('0+'), partition: int32('0+') }, { tag: 2 }),
   },
 })

@@ -18,7 +18,7 @@ const partition = (replicas: number[], leader = replicas[0], topic = 'orders', m
 
 function warnings(facts: Partial<WarningFacts>): string[] {
   const none = { brokers: inRacks('---'), voters: [], partitions: [], inMaintenance: [], disks: [], absences: [] }
-  return healthWarnings({ ...none, revivals: new Map(), ...facts }).flatMap(({ message, command }) => [
+  return healthWarnings({ ...none, losses: [], revivals: new Map(), ...facts }).flatMap(({ message, command }) => [
     message,
     command,
   ])
@@ -97,4 +97,14 @@ t.test('warns about a disk that will be full within a day, and names the topics'
   ])
   for (const change of [{ freeBytes: 241e9 }, { freeBytes: -1 }, { observedMs: minutes }, { growthBytes: -1 }])
     t.strictSame(warnings({ disks: [{ ...disk, ...change }] }), [])
+})
+
+t.test('a possible loss is reported once, with its partitions, its time and the config that prevents it', async (t) => {
+  const none = { lossCount: 0, lossAgeMs: 0, lossPartitions: [] }
+  const loss = { lossCount: 3, lossAgeMs: 2000, lossPartitions: [{ topic: 'orders', partition: 1 }] }
+  t.strictSame(warnings({ losses: [none] }), [])
+  t.strictSame(warnings({ losses: [none, { ...loss, lossCount: 1 }, loss] }), [
+    '3 partitions may have lost acknowledged records: orders/1 and 2 more. No replica was known to be complete at an election less than a minute ago. To survive a power loss, set log.flush.before.ack=true on all brokers.',
+    'samsa explain orders/1',
+  ])
 })

@@ -1,6 +1,6 @@
 /**
  * DescribeTrends (10051), version 0, a Samsa extension. Returns the growth of this broker's replicas, for how long
- * other brokers have been fenced, and the node that is in maintenance mode.
+ * other brokers have been fenced, the node that is in maintenance mode, and recent possible losses of records.
  */
 import { errorCode } from '../../../common/errors.ts'
 import { describeTrends } from '../../../protocol/schemas/10051-describe-trends.ts'
@@ -8,12 +8,17 @@ import { nodesInMaintenance } from '../../controller/broker-state.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
 import { authorize, requireCluster } from '../security/authorization.ts'
 
+const maxNamedPartitions = 10
+
 export function describeTrendsApi(services: Services): ApiHandler {
   return defineApi({
     schema: describeTrends,
     async handle(_, context) {
       requireCluster(context, 'describe')
       const { usableBytes } = await services.diskSpace()
+      const losses = await services.trends.losses.list()
+      const topics = [...new Set(losses.map(({ topic }) => topic))]
+      const visible = new Set(topics.filter((name) => authorize(context, 'describe', { type: 'topic', name })))
       const growth = services.trends.diskGrowth()
       return {
         errorCode: 0,
@@ -22,6 +27,13 @@ export function describeTrendsApi(services: Services): ApiHandler {
         topics: growth.topics.filter(({ name }) => authorize(context, 'describe', { type: 'topic', name })),
         absences: services.trends.absences(),
         inMaintenance: nodesInMaintenance(services.quorum.image),
+        lossCount: losses.length,
+        lossAgeMs: losses.reduce((least, { ageMs }) => Math.min(least, ageMs), losses[0]?.ageMs ?? 0),
+        // The many partitions of internal topics would hide those of the user.
+        lossPartitions: losses
+          .filter(({ topic }) => visible.has(topic))
+          .sort((a, b) => Number(a.topic.startsWith('_')) - Number(b.topic.startsWith('_')))
+          .slice(0, maxNamedPartitions),
       }
     },
     errorResponse: (_, error, errorMessage) => ({

@@ -5,6 +5,7 @@ import type { Steps } from '../../../common/steps.ts'
 import type { Turns } from '../../../io/turns.ts'
 import type { Broker } from '../../broker/types.ts'
 import type { Quorum } from '../../quorum/types.ts'
+import { RecentLosses } from './recent-losses.ts'
 
 const sampleMs: Millis = 60_000
 /** The number of intervals over which growth is measured. An hour evens out bursts and the deletion of segments. */
@@ -28,7 +29,7 @@ export interface DiskGrowth {
 }
 
 interface TrendsDeps {
-  readonly quorum: Pick<Quorum, 'image' | 'subscribe'>
+  readonly quorum: Pick<Quorum, 'image' | 'subscribe' | 'history'>
   readonly broker: Pick<Broker, 'replicaSizes'>
   readonly clock: Clock
   readonly turns: Turns
@@ -36,6 +37,7 @@ interface TrendsDeps {
 
 /** The observations of one broker. They are kept only in memory. */
 export class Trends {
+  readonly losses: RecentLosses
   readonly #nodeId: NodeId
   readonly #deps: TrendsDeps
   readonly #intervals: Interval[] = []
@@ -49,6 +51,7 @@ export class Trends {
   constructor(nodeId: NodeId, deps: TrendsDeps) {
     this.#nodeId = nodeId
     this.#deps = deps
+    this.losses = new RecentLosses(deps)
     this.#noteFencing(deps.quorum.image.brokers.keys())
     this.#unsubscribe = deps.quorum.subscribe((delta) => this.#noteFencing(delta.brokers))
     this.#timer = this.#scheduleSample()
@@ -97,6 +100,8 @@ export class Trends {
     return clock.after(sampleMs, () => {
       this.#timer = this.#scheduleSample()
       void turns.complete('disk growth', this.#sample())
+      // Read the elections before a snapshot replaces them. After an error, the next request retries and reports it.
+      this.losses.list().catch(() => undefined)
     })
   }
 

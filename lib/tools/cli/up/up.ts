@@ -68,12 +68,14 @@ export async function up(flags: UpFlags): Promise<number> {
   if (flags.wait) {
     // Imported here, so that the client loads while the nodes are starting.
     const { waitUntilReady } = await import('../../local-cluster/readiness.ts')
+    const losses = isNew ? undefined : await import('./loss-warning.ts')
     const brokers = state.nodes.flatMap(({ id, port }) => (port === null ? [] : [id]))
     await waitUntilReady(state, ids, brokers, flags.timeout * 1000).catch(async (error: unknown) => {
       throw await discardFailedSettings(start, error)
     })
     if (state.nodes.some(({ wasReady }) => !wasReady))
       await updateState(dir, (now) => withNodes(now, ids, () => ({ wasReady: true })))
+    await losses?.warnAboutLoss(state, started)
   }
   const exitCode = (await applyTopics?.(flags.dir, flags.timeout)) ?? exit.ok
   if (flags.json === true) printJson({ ...toClusterEntry(state), advertised: advertisedAddresses(state) })
