@@ -8,7 +8,7 @@ import { Turns } from './turns.ts'
 
 interface LoopDeps {
   readonly clock: Clock
-  readonly turns?: Turns
+  readonly turns?: Turns | undefined
 }
 
 const outsideNodes = new WeakMap<Clock, Turns>()
