@@ -87,7 +87,14 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/quorum/types.ts',
   ],
   'lib/schema': ['lib/common'],
-  'lib/client': ['lib/common', 'lib/io/concurrency.ts', 'lib/io/delay.ts', 'lib/io/shared-loop.ts', 'lib/protocol', 'lib/schema'],
+  'lib/client': [
+    'lib/common',
+    'lib/io/concurrency.ts',
+    'lib/io/delay.ts',
+    'lib/io/shared-loop.ts',
+    'lib/protocol',
+    'lib/schema',
+  ],
   'lib/sql': ['lib/common', 'lib/schema/decimal.ts'],
   'lib/tools/common': [
     'lib/common',

@@ -77,11 +77,17 @@ export async function createTopics(
  * Returns the settings that a new topic would get, without needing permission to read broker configs. There are no
  * configs if the cluster would not create the topic.
  */
-export function newTopicDefaults(cluster: Cluster, name: string, timeoutMs: Millis): Promise<{ readonly replicas: number; readonly configs: readonly Pick<ConfigEntry, 'name' | 'value'>[] }> {
+export function newTopicDefaults(
+  cluster: Cluster,
+  name: string,
+  timeoutMs: Millis,
+): Promise<{ readonly replicas: number; readonly configs: readonly Pick<ConfigEntry, 'name' | 'value'>[] }> {
   const topics = [{ name, numPartitions: 1, replicationFactor: -1, assignments: [], configs: [] }]
   return retryChange(cluster, timeoutMs, async (connection) => {
     const [result] = (await connection.request(createTopicsApi, { topics, timeoutMs, validateOnly: true })).topics
-    const error = result?.errorCode ? responseError(result.errorCode, connection.address, result.errorMessage, { topic: name }) : undefined
+    const error = result?.errorCode
+      ? responseError(result.errorCode, connection.address, result.errorMessage, { topic: name })
+      : undefined
     if (error?.retriable === true) throw error
     return { replicas: Math.max(1, result?.replicationFactor ?? 1), configs: result?.configs ?? [] }
   })
