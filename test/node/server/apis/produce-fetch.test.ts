@@ -1,5 +1,4 @@
 /** Tests Produce and Fetch against an in-memory node, over a socket. */
-import { setTimeout as sleep } from 'node:timers/promises'
 import t from 'tap'
 import { errorCode, errorName } from '../../../../lib/common/errors.ts'
 import { buildBatch } from '../../../../lib/protocol/records/batch-builder.ts'
@@ -124,9 +123,11 @@ t.test('a long poll ends when records arrive, and does not block other clients',
 t.test('a Fetch that waits while its topic is deleted gets an error code that its version supports', async (t) => {
   const { node, wire } = await connectedNode(t)
   for (let version = fetch.versions.min; version <= fetch.versions.max; version++) {
-    const { name, topicId } = await createTopic(wire, `gone-${version}`)
-    const waiting = (await node.wire()).request(fetch, version, readOf(name, topicId, 30_000))
-    await sleep(20)
+    const consumer = await node.wire()
+    const { name, topicId } = await createTopic(consumer, `gone-${version}`)
+    const waiting = consumer.request(fetch, version, readOf(name, topicId, 30_000))
+    // The node reads both connections, and starts fetches in order, so the first one waits once this one has ended.
+    await wire.request(fetch, version, readOf(name, topicId, 0))
     await wire.request(deleteTopics, 5, { topicNames: [name], timeoutMs: 60_000 })
     const [error] = (await waiting).responses.flatMap(({ partitions }) => partitions.map(({ errorCode: code }) => code))
     t.equal(errorName(error ?? 0), 'UNKNOWN_TOPIC_OR_PARTITION', `version ${version}`)
