@@ -135,7 +135,7 @@ def history_of(path, until=float('inf')):
 
 
 def fetch(port, topic, partition, offset):
-    """Reads one replica with Fetch v11. Returns the error, high watermark, last stable offset, start, and the batches."""
+    """Reads one replica with Fetch v11. Returns the error, high watermark, last stable offset, start and batches."""
     request = struct.pack(
         f'>hhihiiiibiiih{len(topic)}siiiqqiih',
         1,

@@ -30,9 +30,9 @@ def start(machines):
         raise RuntimeError(' '.join(machine.output()[-400:] for machine in machines))
 
 
-def write(machine, value):
+def write(machine, value, options=''):
     machine.must(f'samsa topic create t -p 1 --if-not-exists {TARGET}')
-    machine.must(f'yes {value} | head -10 | samsa produce t --transaction {TARGET}')
+    machine.must(f'yes {value} | head -10 | samsa produce t {options} {TARGET}')
 
 
 def read(machine, options=''):
@@ -43,11 +43,10 @@ def check(machines, was_written, was_read):
     """Raises an error unless the cluster returns with all that it has acknowledged."""
     first = machines[0]
     start(machines)
-    write(first, 'new')
-    # A transaction that the cut has interrupted blocks consumers until its timeout.
-    if not within(120, lambda: first.run(f'samsa consume t --exit-at-end {TARGET}').out.count('new') == 10, 1):
+    write(first, 'new', '--transaction')
+    if not within(30, lambda: first.run(f'samsa consume t --exit-at-end {TARGET}').out.count('new') == 10, 1):
         raise RuntimeError('a transaction stays open')
-    if read(first).count('old') not in ([10] if was_written else [0, 10]):
+    if was_written and read(first).count('old') != 10:
         raise RuntimeError('records are lost')
     unread = read(first, '--group g')
     if unread.count('new') != 10 or was_read and 'old' in unread:
@@ -58,6 +57,7 @@ def scene():
     machines = [Machine(fs) for fs in flags.fs]
     first, began = machines[0], now()
     start(machines)
+    # An interrupted transaction of the CLI would stay open for 15 minutes. campaign.py covers interrupted transactions.
     write(first, 'old')
     written_at = now()
     has_read = read(first, '--group g').count('old') == 10

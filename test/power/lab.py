@@ -164,7 +164,8 @@ class Machine:
         if not same_boot:
             with open(f'{self.folder}/boot', 'w') as file:
                 print(uuid.uuid4(), file=file)
-        script = f'mount -n --bind {self.folder}/boot /proc/sys/kernel/random/boot_id && echo up && while :; do sleep 999; done'
+        script = f'mount -n --bind {self.folder}/boot /proc/sys/kernel/random/boot_id'
+        script += ' && echo up && while :; do sleep 999; done'
         self.holder = subprocess.Popen(
             [*'unshare -mpf --propagation slave --mount-proc bash -c'.split(), script],
             stdout=subprocess.PIPE,
