@@ -85,6 +85,14 @@ export class Cutover {
     return groups
   }
 
+  /** Compares what has been copied so far, without changing anything. Throws Failure and KafkaError. */
+  async rehearse(): Promise<void> {
+    await loadCodecs()
+    await this.#measure()
+    await this.#compare()
+    await this.#requireFullIsrs()
+  }
+
   /** Runs `work` beside a mirror, whose last act is to copy the offsets of all groups. */
   async #whileCopying(work: () => Promise<void>): Promise<void> {
     await loadCodecs()

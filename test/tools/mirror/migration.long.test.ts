@@ -46,6 +46,7 @@ t.test('keeps offsets across codecs, aborted transactions and a start inside a b
   await setGroupPositions(source.client, queue, [{ topic: 'exact', partition: 0, offset: 4 }], 60_000)
   const running = await start('--topics exact --keep-offsets')
   await until('the topic is copied', async () => (await status('exact')).lag === 0)
+  assertMatch(t, await cutover('exact', '--dry-run'), { code: 0, stdout: containing('compared 11 records') })
   await assertRejects(t, target.send('exact', 'early'), { code: 'POLICY_VIOLATION' })
   assertMatch(t, await mirror('exact'), failure(6, 'Add --keep-offsets'))
 

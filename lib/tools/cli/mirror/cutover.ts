@@ -18,6 +18,7 @@ import { ProgressReport } from './progress-report.ts'
 import { configOf, layoutOf, requireGroups, type SelectedTopic, selectTopics } from './selection.ts'
 import { readPartitions, topicFailure } from './status.ts'
 import { TargetSetup } from './target-setup.ts'
+import { permission, showPreview } from '../shared/dry-run.ts'
 
 interface CutoverJob {
   readonly route: Route
@@ -28,7 +29,7 @@ interface CutoverJob {
 
 /** Cuts over the selected topics that are still reserved. */
 export function mirrorCutover(flags: CutoverFlags): Promise<number> {
-  return withRoute(flags, 'changes', async (route, timeoutMs) => {
+  return withRoute(flags, flags.dryRun === true ? 'reads' : 'changes', async (route, timeoutMs) => {
     const setup = new TargetSetup(route, { ...flags, keepOffsets: true }, timeoutMs)
     await requireGroups(route, flags, timeoutMs)
     const selected = await selectTopics(route, flags, timeoutMs)
@@ -41,6 +42,7 @@ export function mirrorCutover(flags: CutoverFlags): Promise<number> {
     const names = topics.map(({ name }) => name)
     const { notes } = await setup.applyTopics(topics)
     await setup.applySecurity()
+    if (flags.dryRun === true) return preview({ route, flags, setup, timeoutMs }, topics)
     // These lists are read first, so that they do not prolong the pause of the producers.
     const leftOut = await listLeftOut(route, names, timeoutMs)
     const { records, groups } =
@@ -60,6 +62,15 @@ export function mirrorCutover(flags: CutoverFlags): Promise<number> {
     if (opened.includes(schemasTopic)) say('To register schemas in the target, run "samsa schema takeover" there.')
     return exit.ok
   })
+}
+
+async function preview(job: CutoverJob, topics: readonly SelectedTopic[]): Promise<number> {
+  const { records } = await cutOver(job, topics.filter(({ state }) => state === 'reserved'))
+  const names = topics.map(({ name }) => job.route.rename(name))
+  const would = names.length === 0 ? [] : [`open ${enumeration(names)}; compared ${plural(records, 'record')} so far.`]
+  const notChecked = ['producers, groups, uncopied records and deleted keys', permission]
+  showPreview({ json: { topics: names, records }, would, notChecked }, job.flags)
+  return exit.ok
 }
 
 function remaining(selected: readonly SelectedTopic[]): readonly SelectedTopic[] {
@@ -113,7 +124,7 @@ async function cutOver(
     if (!isAsking) report.show(`${plural(records, 'record')} compared`, { records })
   }, 200)
   try {
-    const groups = await cutover.run()
+    const groups = await (flags.dryRun === true ? cutover.rehearse().then(() => []) : cutover.run())
     return { records: cutover.records, groups }
   } finally {
     clearInterval(timer)

@@ -61,6 +61,7 @@ export const declareCutover = (mirror: CliCommand) =>
     .description('compare the topics that --keep-offsets has copied with the source, and open them for producers')
     .option('-y, --yes', 'state that the producers have stopped, instead of being asked after the comparison')
     .option('--quiet-period <seconds>', 'how long the source must have had no writes', positiveNumber, 5)
+    .dryRunOption('only compare the records that have been copied')
     .clientOptions()
     .examples('samsa mirror cutover --from-profile old --to-profile new --topics orders,payments')
 
