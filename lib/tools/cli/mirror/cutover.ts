@@ -65,7 +65,10 @@ export function mirrorCutover(flags: CutoverFlags): Promise<number> {
 }
 
 async function preview(job: CutoverJob, topics: readonly SelectedTopic[]): Promise<number> {
-  const { records } = await cutOver(job, topics.filter(({ state }) => state === 'reserved'))
+  const { records } = await cutOver(
+    job,
+    topics.filter(({ state }) => state === 'reserved'),
+  )
   const names = topics.map(({ name }) => job.route.rename(name))
   const would = names.length === 0 ? [] : [`open ${enumeration(names)}; compared ${plural(records, 'record')} so far.`]
   const notChecked = ['producers, groups, uncopied records and deleted keys', permission]
