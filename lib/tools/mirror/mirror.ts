@@ -291,7 +291,7 @@ export class Mirror {
     if (isAssigned && !this.#isClosed && !this.#newest.has(key)) await this.#start(from)
   }
 
-  /** Handles a source that has lost copied records. Only a renumbered copy can go on with their replacements. */
+  /** Handles a source that has lost copied records. Only a renumbered copy can continue with their replacements. */
   #truncated(truncation: Truncation): void {
     if (this.#keepsOffsets(truncation.topic)) return this.#fail(divergence(truncation))
     this.#options.onProblem(`${truncationText(truncation)} The target keeps the records that the source has lost.`)

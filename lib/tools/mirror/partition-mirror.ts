@@ -69,7 +69,7 @@ export class PartitionMirror implements Backlog {
     return position
   }
 
-  /** Queues consecutive batches. Merging them at once also frees the many objects of small batches. */
+  /** Queues consecutive batches. Merging them immediately also frees the many objects of small batches. */
   add(fetched: readonly FetchedBatch[]): void {
     const [first, last] = [fetched[0], fetched.at(-1)]
     if (first === undefined || last === undefined || this.#isStopped) return

@@ -52,7 +52,7 @@ export class RenumberedCopy implements PartitionCopy {
   readonly #writer: PositionWriter
   #position: SourcePosition = { offset: 0, leaderEpoch: -1, topicId: zeroUuid }
   #offsets = OffsetMap.from(0, 0)
-  /** The end that the target has if nobody else has written to it. */
+  /** The end that the target has if no other producer has written to it. */
   #expectedEnd: Offset = 0
   /** The offset after the last record. It excludes the commit marker, which another record may have preceded. */
   #writtenEnd: Offset = 0

@@ -57,7 +57,7 @@ export async function planCopies(topics: readonly CopiedTopic[], target: CopyTar
     const { name, partitions, reservation } = topic
     const note = (text: string): void => void notes.push(`Topic "${name}" ${text}.`)
     const state = existing.get(name)
-    // The probe finds nothing if another process has just created its topic, so the next topic tries again.
+    // The probe finds nothing if another process has just created its topic, so the next topic repeats it.
     if (Object.keys(defaults?.values ?? {}).length === 0) defaults = undefined
     const baseline = state === undefined ? (defaults ??= await defaultsFor(name, target)) : baselineOf(state)
     const wanted = target.replicas ?? Math.max(topic.replicas, baseline.replicas)
