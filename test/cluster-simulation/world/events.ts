@@ -45,18 +45,21 @@ export class Events {
 
   /** Runs events until `isDone` returns true or no events remain. */
   run(isDone: () => boolean): Promise<void> {
-    const crashed = (error: unknown): void => this.#onError(this.current, error)
+    let hasCrashed = false
+    const crashed = (error: unknown): void => {
+      hasCrashed = true
+      this.#onError(this.current, error)
+    }
     process.on('unhandledRejection', crashed).on('uncaughtException', crashed)
     return new Promise<void>((resolve) => {
       let hasEnded = false
       const turn = (): void => {
-        if (hasEnded) return
-        if (!isDone() && this.#runNext()) return
-        hasEnded = true
-        resolve()
+        hasEnded ||= isDone() || !this.#runNext()
       }
       const turns = (): void => {
-        if (hasEnded) return
+        // An uncaught error postpones the remaining callbacks, which must not run in the next history.
+        if (hasEnded && !hasCrashed) return resolve()
+        hasCrashed = false
         // Node.js drains the promise and `process.nextTick` queues between two immediates.
         for (let i = 0; i < eventsPerTurn; i++) globalThis.setImmediate(turn)
         globalThis.setImmediate(turns)
