@@ -82,12 +82,12 @@ export class HealthCollector {
       ...probes.values(),
     ])
     const { controller, quorum = null, liveNodes, denial = null } = found
-    const source = isReachable ? this.#preferred : undefined
     const optional = <T>(query: Promise<T>): Promise<T | undefined> =>
       withTimeLimit(this.#settings.deps.clock, timeoutMs, 'no response', query).catch(ignoreKafkaError)
-    const [described, metadata, forks = []] = await Promise.all([
+    const metadata = isReachable ? await optional(this.#readCurrentPartitions(liveNodes, options)) : undefined
+    const source = isReachable ? this.#preferred : undefined
+    const [described, forks = []] = await Promise.all([
       source && optional(describeCluster(source.client, 0)),
-      source && optional(this.#readPartitions(source.client, liveNodes, options)),
       source && quorum !== null ? optional(source.probe.forks()) : [],
     ])
     this.#described = described ?? this.#described
@@ -237,6 +237,22 @@ export class HealthCollector {
         controller: { kind: 'none', reason: (error instanceof ResponseError && error.detail) || messageOf(error) },
       }
     }
+  }
+
+  /** Skips outdated brokers, which may still describe the quorum, but disconnect a client that asks for topics. */
+  async #readCurrentPartitions(
+    liveNodes: QuorumFindings['liveNodes'],
+    options: CollectOptions,
+  ): Promise<Pick<Observation, 'topics' | 'partitions'> | undefined> {
+    for (const endpoint of this.#candidates(options.local)) {
+      const read = await this.#readPartitions(endpoint.client, liveNodes, options).catch((error: unknown) => {
+        if (!(error instanceof ClientError)) throw error
+      })
+      if (read === undefined) continue
+      this.#preferred = endpoint
+      return read
+    }
+    return undefined
   }
 
   async #readPartitions(
