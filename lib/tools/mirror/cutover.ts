@@ -93,7 +93,7 @@ export class Cutover {
     await this.#requireFullIsrs()
   }
 
-  /** Runs `work` beside a mirror, whose last act is to copy the offsets of all groups. */
+  /** Runs `work` next to a mirror, whose last act is to copy the offsets of all groups. */
   async #whileCopying(work: () => Promise<void>): Promise<void> {
     await loadCodecs()
     const mirror = new Mirror({

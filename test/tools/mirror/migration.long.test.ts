@@ -60,7 +60,7 @@ t.test('keeps offsets across codecs, aborted transactions and a start inside a b
   t.strictSame(await logOf(target.client, 'exact'), await logOf(source.client, 'exact'))
   t.strictSame(await target.offsets('readers'), [13])
   assertMatch(t, await groupPositions(target.client, queue, 60_000), [{ offset: 4 }])
-  t.equal((await running.ended).code, 0, 'the mirror ends by itself')
+  t.equal((await running.ended).code, 0, 'the mirror ends automatically')
   assertMatch(t, await cutover('exact'), { code: 0 }, 'a cutover can be repeated')
 
   await target.send('exact', 'new', 'newer')
