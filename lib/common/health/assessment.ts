@@ -22,7 +22,7 @@ export interface Assessment {
   readonly warnings: readonly Warning[] | null
 }
 
-/** The state in which a problem puts its node. A bad link or an injected fault does not change the state unaided. */
+/** The state in which a problem puts its node. A bad link or an injected fault alone does not change the state. */
 const effects: Readonly<Partial<Record<Problem['kind'], { readonly state: NodeState }>>> = {
   ...nodeConditions,
   fenced: { state: 'fenced' },
