@@ -251,6 +251,8 @@ export interface LogStore {
   flush(): Promise<void>
   /** The listener is called with true when the disk is full, and with false when appends are accepted again. */
   onFull(listener: (full: boolean) => void): void
+  /** Sets the listener for logs that the drain cannot read. The journal grows until those batches are removed. */
+  onUnreadable(listener: (topicPartition: TopicPartition, error: StorageError) => void): void
   /** Saves high watermarks in one write. The write is not flushed, because an outdated high watermark is harmless. */
   saveHighWatermarks(
     marks: readonly { readonly topicPartition: TopicPartition; readonly highWatermark: Offset }[],

@@ -1,5 +1,5 @@
 /** One pass of the drain: copies the batches below a horizon to segment files, in steps that each serve many logs. */
-import type { Offset, TopicId } from '../../lib/common/ids.ts'
+import type { Offset, TopicId, TopicPartition } from '../../lib/common/ids.ts'
 import { markReached } from '../../lib/common/mark.ts'
 import { forEachLimited, Semaphore } from '../../lib/io/concurrency.ts'
 import type { PageStore } from '../index/page-store.ts'
@@ -7,7 +7,7 @@ import { storageError } from '../leveldb/database.ts'
 import type { StoreLimits } from '../limits.ts'
 import type { StoredBatches } from '../log/batch-reader.ts'
 import type { StoredLog } from '../log/stored-log.ts'
-import { StorageError } from '../types.ts'
+import { isCorruption, StorageError } from '../types.ts'
 import { type CopyPlan, CopyPlanner, type DrainGoal } from './copy-plan.ts'
 import type { SpaceBudget } from './space-budget.ts'
 import { batchesPerRead, FileCopy } from './file-copy.ts'
@@ -25,6 +25,8 @@ export interface PassParts {
   budget(): Promise<SpaceBudget>
   /** Whether the pass must end, because the store is closing or cannot write. */
   isStopped(): boolean
+  /** See `LogStore.onUnreadable`. */
+  onUnreadable(topicPartition: TopicPartition, error: StorageError): void
   /** Called after each write with its size, and after each flush of a file. */
   onWork(topicId: TopicId, work: { readonly bytes: number; readonly flushes: number }): void
 }
@@ -128,11 +130,15 @@ export class DrainPass {
 
   /** Writes and flushes a copy. Returns false if it was not completed. */
   async #write(copy: FileCopy): Promise<boolean> {
-    const { topicId } = copy.plan.state.topicPartition
+    const { topicPartition } = copy.plan.state
+    const { topicId } = topicPartition
     try {
       while (copy.reading !== undefined) {
         // A batch that cannot be read now stays where it is, because the error may be temporary.
-        const batches = await copy.reading.catch((error: unknown) => this.#skip(error))
+        const batches = await copy.reading.catch((error: unknown) => {
+          if (isCorruption(error) && !copy.isVoid) this.#parts.onUnreadable(topicPartition, error)
+          return this.#skip(error)
+        })
         if (batches === undefined || copy.isVoid || this.#parts.isStopped()) return false
         if (copy.findsMissingFile(batches)) return false
         this.#parts.onWork(topicId, { bytes: await copy.write(batches), flushes: 0 })

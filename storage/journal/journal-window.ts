@@ -5,6 +5,7 @@
 import { release, retain, takeBuffer, viewOf } from '../../lib/common/buffer-pool.ts'
 import { Semaphore } from '../../lib/io/concurrency.ts'
 import { storageError } from '../leveldb/database.ts'
+import { isCorruption } from '../types.ts'
 import { firstPosition, headerBytes, type Position } from './entry.ts'
 import { fileHeaderBytes, type JournalFile } from './journal-file.ts'
 import type { Journal } from './journal.ts'
@@ -74,7 +75,13 @@ export class JournalWindow {
     const sources = locations.map((location) => this.#chunksOf(location))
     const loads = new Set<Promise<void>>()
     for (const chunks of sources) for (const { loaded } of chunks) loads.add(loaded)
-    await Promise.all(loads)
+    try {
+      await Promise.all(loads)
+    } catch (error) {
+      if (!isCorruption(error)) throw error
+      // The bad sector of a chunk may belong to another log.
+      return this.#journal.read(locations)
+    }
     const memory = takeBuffer(locations.reduce((sum, { size }) => sum + size, 0))
     let end = 0
     const batches = locations.map(({ position, size }, i) => {

@@ -3,6 +3,7 @@ import { release, retain, takeBuffer, viewOf } from '../../lib/common/buffer-poo
 import type { LeaderEpoch, Offset } from '../../lib/common/ids.ts'
 import { storageError } from '../leveldb/database.ts'
 import type { LogNumber } from '../leveldb/keys.ts'
+import { isCorruption } from '../types.ts'
 import { headerBytes, type Position } from './entry.ts'
 import { fileHeaderBytes, type JournalFile } from './journal-file.ts'
 import { forEachLimited } from '../../lib/io/concurrency.ts'
@@ -170,6 +171,7 @@ async function readRun({ info, from, parts, requests }: Run): Promise<void> {
   try {
     count = await info.file.read(parts, fileHeaderBytes + from - info.first)
   } catch (error) {
+    if (isCorruption(error) && requests.length > 1) return readSeparately(info, requests)
     for (const { read } of requests) read.reject(storageError(error, `reading ${info.name}`))
     return
   }
@@ -180,6 +182,14 @@ async function readRun({ info, from, parts, requests }: Run): Promise<void> {
       read.batches[index] = target
     }
     finish(read)
+  }
+}
+
+/** Reads one batch at a time, so that a bad sector affects only the logs that have data in it. */
+async function readSeparately(info: JournalFile, requests: readonly ReadRequest[]): Promise<void> {
+  for (const request of requests) {
+    const from = startOf(request.location)
+    await readRun({ info, from, to: from + request.location.size, parts: [request.target], requests: [request] })
   }
 }
 

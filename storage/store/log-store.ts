@@ -100,6 +100,7 @@ export class NodeLogStore implements LogStore, LogHost {
   #syncTimer: Timer | undefined
   #closed = false
   readonly #fullListeners: ((full: boolean) => void)[] = []
+  #onUnreadable: ((topicPartition: TopicPartition, error: StorageError) => void) | undefined
 
   private constructor(parts: LogStoreParts, recovered: RecoveryResult) {
     this.#parts = parts
@@ -127,6 +128,7 @@ export class NodeLogStore implements LogStore, LogHost {
       isFull: () => this.state === 'full',
       sync: () => this.sync(),
       fail: (error) => this.fail(error),
+      onUnreadable: (topicPartition, error) => this.#onUnreadable?.(topicPartition, error),
       counters: () => ({ nextLog: this.#nextLog, lostSteps: this.#lostEntries }),
     })
     this.#nextLog = recovered.nextLog
@@ -289,6 +291,10 @@ export class NodeLogStore implements LogStore, LogHost {
 
   onFull(listener: (full: boolean) => void): void {
     this.#fullListeners.push(listener)
+  }
+
+  onUnreadable(listener: (topicPartition: TopicPartition, error: StorageError) => void): void {
+    this.#onUnreadable = listener
   }
 
   /** Calls `listener` when a full disk stops all writes. The listener must free disk space and call `restart`. */

@@ -138,6 +138,7 @@ export function nullLogs(): LogStore {
       return Promise.resolve()
     },
     flush: () => Promise.resolve(),
+    onUnreadable: () => undefined,
     onFull: () => undefined,
     saveHighWatermarks: () => Promise.resolve(),
     verify: () => Promise.resolve([]),

@@ -193,6 +193,7 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
     replicas.storeOpened()
     shared.flushes.resume()
   })
+  logs.onUnreadable((topicPartition, error) => replicas.get(topicPartition)?.report(error, 'could not read a batch'))
   const participation: Participation = deps.participation ?? { join: (...request) => transactions.join(...request) }
   const { verifiesTransactions: verifies = () => true } = options
   const joins = new TransactionJoins({ replicas, clock, participation, verifies })

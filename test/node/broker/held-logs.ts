@@ -157,6 +157,8 @@ export class HeldLogs implements LogStore {
     for (const listener of this.#onFull) listener(false)
   }
 
+  onUnreadable(): void {}
+
   onFull(listener: (full: boolean) => void): void {
     this.#onFull.push(listener)
   }
