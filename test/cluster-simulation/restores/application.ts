@@ -6,7 +6,7 @@ import { GroupCoordinator } from '../../../lib/client/group-coordinator.ts'
 import { TransactionalProducer } from '../../../lib/client/producer/transactional-producer.ts'
 import { withTimeLimit } from '../../../lib/client/time-limit.ts'
 import type { Millis, Offset } from '../../../lib/common/ids.ts'
-import { type JobDeps, readTopic } from '../jobs/job.ts'
+import { eventually, type JobDeps, readTopic } from '../jobs/job.ts'
 
 export const paymentsTopic = 'payments'
 const attemptMs: Millis = 8000
@@ -66,6 +66,30 @@ export class Application {
       return Math.max(...offsets) > firstUnread
         ? `the groups are at ${offsets.join(' and ')}, and skip offset ${firstUnread}`
         : undefined
+    })
+  }
+
+  /** Keeps a transaction open during a disturbance that loses nothing. Throws unless its record becomes visible. */
+  async commitAcross(disturb: () => Promise<void>): Promise<void> {
+    const cluster = this.#deps.newClient()
+    const { producer, value } = await this.#begin(cluster, 'committed')
+    await disturb()
+    await producer.commit()
+    await eventually(this.#deps, 20_000, () =>
+      this.#attempt(async (reader) => {
+        const { records } = await readTopic(reader, paymentsTopic, 'readCommitted')
+        return records.some((record) => String(record.value) === value) ? undefined : `"${value}" is not visible`
+      }),
+    )
+    cluster.close()
+  }
+
+  /** Returns a problem while a transaction is open. Unlike `findProblem`, it starts no producer that could end it. */
+  findOpenTransaction(): Promise<string | undefined> {
+    return this.#attempt(async (cluster) => {
+      const stable = await readTopic(cluster, paymentsTopic, 'readCommitted')
+      const { end } = await readTopic(cluster, paymentsTopic)
+      return stable.end < end ? `a transaction stays open at offset ${stable.end}` : undefined
     })
   }
 

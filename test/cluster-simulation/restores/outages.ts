@@ -47,7 +47,20 @@ export async function playOutages(scene: Scene, deps: JobDeps): Promise<void> {
       return values.firstRecentOffset === Infinity ? 'no record is acknowledged after the outage' : undefined
     })
     firstUnread = Math.min(firstUnread, values.firstRecentOffset)
+    if (choice.below(2) === 0) await eventually(deps, 20_000, () => application.findOpenTransaction())
     await eventually(deps, 20_000, application.findProblem.bind(application, firstUnread, { isRecovered: true }))
   }
+  await application.commitAcross(() => restartOneNode(scene, deps))
+  await waitUntilWhole(scene, deps)
   await compareReplicas(deps, progressMs)
+}
+
+/** Causes ordinary elections. After an earlier loss, they make the repair check every open transaction again. */
+async function restartOneNode({ cluster }: Scene, { choice, clock }: JobDeps): Promise<void> {
+  const node = choice.pick(cluster.nodes)
+  if (choice.below(2) === 0) cluster.kill(node)
+  else await new Promise((resolve) => cluster.stop(node, resolve))
+  await delay(clock, 10 + choice.below(500))
+  cluster.start(node)
+  await delay(clock, choice.below(2500))
 }
