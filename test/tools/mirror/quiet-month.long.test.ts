@@ -25,8 +25,8 @@ const set = {
   'transaction.remove.expired.transaction.cleanup.interval.ms': 200,
   'producer.id.expiration.check.interval.ms': 200,
 }
-const topics = { in: {}, counted: {}, passed: {}, lines: {}, letters: {}, redriven: {} }
-const [main, other] = [await startSide(t, { set, topics }), await startSide(t, { set, topics: { in: {} } })]
+const topics = { control: {}, in: {}, counted: {}, passed: {}, lines: {}, letters: {}, redriven: {} }
+const [main, other] = [await startSide(t, { set, topics }), await startSide(t, { set, topics: { control: {} } })]
 const { bootstrapServers } = main
 const cwd = await temporaryFolder()
 t.teardown(() => removeFolder(cwd))
@@ -126,6 +126,7 @@ async function write(): Promise<void> {
 
 function start(tools: Record<string, Tool>) {
   const ended = new AbortController()
+  t.teardown(() => ended.abort())
   const runs = Object.entries(tools).map(([name, tool]) => {
     const said: string[] = []
     return { name, tool, said, done: tool.run(ended.signal, said).catch((error) => said.push(String(error))) }
@@ -158,7 +159,8 @@ async function expire(skipMs: number): Promise<void> {
       groupId: 'control',
       memberId: '',
       retentionTimeMs: skipMs > 0 ? -1 : 1,
-      topics: [{ name: 'in', partitions }],
+      // The mirrors would copy an offset of their topic to the other cluster, possibly after the clock has moved.
+      topics: [{ name: 'control', partitions }],
     }
     await (await client.anyBroker()).request(offsetCommit, request, { maxVersion: 4 })
   }
