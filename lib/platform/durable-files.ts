@@ -4,7 +4,7 @@
  */
 import { fsync } from 'node:fs'
 import { mkdir, open, readdir, realpath, rm, stat, writeFile } from 'node:fs/promises'
-import { dirname, join, resolve } from 'node:path'
+import { dirname, join, resolve, sep } from 'node:path'
 import { promisify } from 'node:util'
 import { renamePath, restrictToOwner, retryWhileInUse, syncDirectory } from './files.ts'
 import { isWindows } from './system.ts'
@@ -16,11 +16,22 @@ function ignoreUnsupported(error: NodeJS.ErrnoException): void {
   if (!unsupportedCodes.includes(error.code ?? '')) throw error
 }
 
+let temporaryFolder: string | undefined
+
+/** Stops flushing new files and names in a folder that nothing uses after a reboot. A process has one such folder. */
+export function treatAsTemporary(folder: string): void {
+  temporaryFolder = resolve(folder) + sep
+}
+
+function needsFlush(path: string): boolean {
+  return temporaryFolder === undefined || !(resolve(path) + sep).startsWith(temporaryFolder)
+}
+
 /** Replaces a file atomically. Hard links to the old file, as in a backup, keep the old content. */
 export async function writeDurably(path: string, content: string, mode = 0o666): Promise<void> {
   const temporary = `${path}.new`
   try {
-    await writeFile(temporary, content, { mode, flush: true })
+    await writeFile(temporary, content, { mode, flush: needsFlush(path) })
     if ((mode & 0o077) === 0) await restrictToOwner(temporary)
     await renameDurably(temporary, path)
   } catch (error) {
@@ -66,6 +77,6 @@ async function flushContents(path: string): Promise<boolean> {
   return stats.isDirectory() || stats.isFile()
 }
 
-function flushName(path: string): Promise<void> {
-  return syncDirectory(dirname(path)).catch(ignoreUnsupported)
+async function flushName(path: string): Promise<void> {
+  if (needsFlush(path)) await syncDirectory(dirname(path)).catch(ignoreUnsupported)
 }

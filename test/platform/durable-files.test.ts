@@ -2,7 +2,7 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { createDirectory, flushPath, writeDurably } from '../../lib/platform/durable-files.ts'
+import { createDirectory, flushPath, treatAsTemporary, writeDurably } from '../../lib/platform/durable-files.ts'
 import { systemError } from '../storage/call-trace.ts'
 import { replaceBuiltins } from '../storage/disk/builtins.ts'
 import { temporaryDirectory } from '../storage/stores.ts'
@@ -26,6 +26,9 @@ t.test('each operation flushes the directories that it has changed', { skip }, a
   t.strictSame(flushed.splice(0), inodes('a/b'))
   await flushPath(join(home, 'a'))
   t.strictSame(flushed.splice(0), inodes('a/b/file', 'a/b', 'a', '.'))
+  treatAsTemporary(join(home, 'a'))
+  for (const name of ['a/b/file', 'another']) await writeDurably(join(home, name), 'text')
+  t.strictSame(flushed, inodes('.'), 'only the temporary folder is exempt')
 })
 
 t.test('a failed flush keeps the old content, and leaves no temporary file', async (t) => {

@@ -1,4 +1,5 @@
 /** Starts and removes the cluster of `samsa exec`, which uses a temporary directory and free ports. */
+import { treatAsTemporary } from '../../../platform/durable-files.ts'
 import { readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { exit, usageFailure } from '../../common/failure.ts'
@@ -34,6 +35,7 @@ const maxStarts = 5
 /** Starts the nodes, and waits until they are ready. Throws Failure. */
 export async function startTemporaryCluster(dir: string, flags: TemporaryClusterFlags): Promise<ClusterState> {
   await checkAddresses(flags)
+  treatAsTemporary(dir)
   for (let start = 1; ; start++) {
     const planned =
       flags.from === undefined ? await emptyCluster(dir, flags) : await copyOfSaved(flags.from, dir, flags)
