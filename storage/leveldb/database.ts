@@ -97,7 +97,12 @@ export function storageError(error: unknown, operation: string): StorageError {
   if (codes.includes('LEVEL_DATABASE_NOT_OPEN') || codes.includes('LEVEL_ITERATOR_NOT_OPEN')) {
     return new StorageError('closed', `${operation}: the store is closed`, { cause: error })
   }
-  return new StorageError('io', `${operation}: ${text}`, { cause: error })
+  return ioError(operation, text, error)
+}
+
+function ioError(operation: string, text: string, cause: unknown): StorageError {
+  const advice = /\bEIO\b|Input\/output error/.test(text) ? '. Check or replace the disk.' : ''
+  return new StorageError('io', `${operation}: ${text}${advice}`, { cause })
 }
 
 /**
@@ -108,8 +113,7 @@ function openingError(error: unknown, operation: string): StorageError {
   const { text } = describe(error)
   const converted = storageError(error, operation)
   if (converted.kind !== 'closed' && converted.kind !== 'io') return converted
-  if (/IO error: |\bE[A-Z]+: /.test(text) && !/No such file/.test(text))
-    return new StorageError('io', `${operation}: ${text}`, { cause: error })
+  if (/IO error: |\bE[A-Z]+: /.test(text) && !/No such file/.test(text)) return ioError(operation, text, error)
   return damagedFiles(operation, text, error)
 }
 

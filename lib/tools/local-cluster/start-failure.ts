@@ -13,6 +13,9 @@ interface Start {
 }
 
 const exitTimeoutMs = 1000
+/** LevelDB maps its tables into memory, where a read error is a signal that the node cannot report itself. */
+const badSectorAdvice =
+  'The disk probably cannot read the index of the node. Check the disk, and see "Replace a disk or a machine" in docs/clusters.md.'
 
 /** The latest start of each node. */
 const starts = new Map<string, Start>()
@@ -45,7 +48,7 @@ export async function startFailure(node: NodeRef): Promise<Failure | undefined> 
     const last = thrown === undefined ? lines.slice(-5) : [thrown]
     const place = lines.length === 0 ? `It wrote nothing to its log, ${path}.` : `Its log is ${path}.`
     return new Failure(exit.failed, `node ${node.id} crashed during startup${statusOf(start?.child)}.`, {
-      advice: [...last, place].join('\n'),
+      advice: [...last, ...(start?.child.signalCode === 'SIGBUS' ? [badSectorAdvice] : []), place].join('\n'),
     })
   }
   const message = lines.slice(index)
