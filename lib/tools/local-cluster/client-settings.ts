@@ -18,9 +18,9 @@ const jaasConfig = (user: string, password: string): string =>
   escapeProperty(`${module} required username=${quoteJaas(user)} password=${quoteJaas(password)};`)
 
 /** Formats a properties file for Kafka's Java clients and tools, and for `--command-config`. */
-export function javaSettings({ user, password, authority }: Login): string {
+export function javaSettings({ user, password, authority }: Login, mechanism = 'SCRAM-SHA-512'): string {
   return `security.protocol=SASL_SSL
-sasl.mechanism=SCRAM-SHA-512
+sasl.mechanism=${mechanism}
 sasl.jaas.config=${jaasConfig(user, password)}
 ssl.truststore.type=PEM
 ssl.truststore.certificates=${escapeProperty(authority.trim())}

@@ -4,7 +4,7 @@ import { formatAddress, parseAddress } from '../../common/address.ts'
 import type { NodeOptions } from '../../node/start/types.ts'
 import type { ClusterState, LaidOutCluster, NodeState } from './cluster-state.ts'
 import { usageFailure } from '../common/failure.ts'
-import { securityConfigs } from './security-files.ts'
+import { passwordResetConfigs, securityConfigs } from './security-files.ts'
 import { hostListeners } from './host-listeners.ts'
 import { advertisedConfigs } from './advertised-listeners.ts'
 
@@ -149,7 +149,8 @@ export function advertisedAddresses(state: PlannedCluster): AdvertisedAddresses 
 export function propertiesOf(state: LaidOutCluster, node: NodeState): string {
   // The user's settings override the settings that --secure adds.
   const security = state.secure === true ? securityConfigs(state.dir, node) : []
-  const lines = [...new Map([...security, ...configsOf(state, node)])].map(
+  const reset = state.secure === true ? passwordResetConfigs(state.dir) : []
+  const lines = [...new Map([...security, ...configsOf(state, node), ...reset])].map(
     ([key, value]) => `${escaped(key)}=${escaped(value)}`,
   )
   return `# Written by "samsa up" at every start of the node.\n${lines.join('\n')}\n`

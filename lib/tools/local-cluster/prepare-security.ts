@@ -1,5 +1,6 @@
 /** Creates the files of `samsa up --secure`: a CA, node certificates, and the initial users. */
 import { randomBytes, type X509Certificate } from 'node:crypto'
+import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { isIP } from 'node:net'
 import { hostname } from 'node:os'
@@ -7,8 +8,8 @@ import { join } from 'node:path'
 import { scramCredentials } from '../../client/admin/users.ts'
 import { type Acl, anyName } from '../../common/acls.ts'
 import { parseAddress } from '../../common/address.ts'
-import { systemCode, exit, Failure } from '../common/failure.ts'
-import { clientConfigPath, securityPath, dirFlag } from './cluster-files.ts'
+import { systemCode } from '../common/failure.ts'
+import { clientConfigPath, securityPath } from './cluster-files.ts'
 import { type ClusterState, type NodeState, writeAtomically, isBlank } from './cluster-state.ts'
 import { hostListeners } from './host-listeners.ts'
 import type { KeyPair } from './certificates.ts'
@@ -21,6 +22,7 @@ import {
   daysLeft,
   initialRecordsPath,
   nodeKeyPath,
+  passwordResetPath,
   renewalDays,
 } from './security-files.ts'
 import { restrictToOwner } from '../../platform/files.ts'
@@ -37,27 +39,27 @@ const appPermissions: readonly Pick<Acl, 'operation' | 'resourceType'>[] = [
 
 const authorityKeyPath = (dir: string): string => join(securityPath(dir), 'ca.key')
 
-const writePrivate = (path: string, text: string): Promise<void> => writeAtomically(path, text, 0o600)
+/** Generates a random password. */
+export const newPassword = (): string => randomBytes(18).toString('base64url')
+
+/** Writes a file that only its owner can read. Throws Failure. */
+export const writePrivate = (path: string, text: string): Promise<void> => writeAtomically(path, text, 0o600)
 
 /** Creates any missing files, and renews certificates that expire soon or do not cover an address. Throws Failure. */
 export async function prepareSecurity(state: ClusterState): Promise<void> {
   const { dir } = state
   const created = await createDirectory(securityPath(dir), 0o700)
   if (created !== undefined) await restrictToOwner(securityPath(dir))
-  await rejectBlankCredentials(dir)
   const authority = (await readAuthority(dir)) ?? (await newAuthority(state))
   if ((await readIfExists(initialRecordsPath(dir))) === undefined) await createUsers(dir, authority.certificate)
   const nodes = state.nodes.filter((node) => !isUsable(certificateOf(dir, node.id), hostsOf(state, node)))
   await issue(state, nodes, authority)
 }
 
-/** Earlier releases did not flush these files, and the nodes store only a hash of the password. */
-async function rejectBlankCredentials(dir: string): Promise<void> {
-  for (const path of [authorityKeyPath(dir), authorityPath(dir), clientConfigPath(dir, adminUser)])
-    if (isBlank(await readIfExists(path)))
-      throw new Failure(exit.failed, `${path} is empty, probably because of a power loss.`, {
-        advice: `Restore ${securityPath(dir)} from a copy, or delete the cluster and its data with "samsa down --wipe${dirFlag(dir)}".`,
-      })
+/** Whether files are empty because an earlier release had not flushed them, or their replacement was interrupted. */
+export async function hasLostCredentials(dir: string): Promise<boolean> {
+  const paths = [authorityKeyPath(dir), authorityPath(dir), clientConfigPath(dir, adminUser), initialRecordsPath(dir)]
+  return existsSync(passwordResetPath(dir)) || (await Promise.all(paths.map(readIfExists))).some(isBlank)
 }
 
 /** Updates the password in the user's stored client config, if there is one. Throws Failure. */
@@ -83,12 +85,14 @@ async function issue(state: ClusterState, nodes: readonly NodeState[], authority
   }
 }
 
-async function readAuthority(dir: string): Promise<KeyPair | undefined> {
+/** Returns the stored CA, or undefined if one of its files is missing. */
+export async function readAuthority(dir: string): Promise<KeyPair | undefined> {
   const [certificate, key] = await Promise.all([authorityPath(dir), authorityKeyPath(dir)].map(readIfExists))
   return certificate === undefined || key === undefined ? undefined : { certificate, key }
 }
 
-async function newAuthority({ dir, clusterId }: ClusterState): Promise<KeyPair> {
+/** Creates and stores a CA. Throws Failure. */
+export async function newAuthority({ dir, clusterId }: ClusterState): Promise<KeyPair> {
   const { createAuthority } = await import('./certificates.ts')
   const authority = await createAuthority(`Samsa cluster ${clusterId}`)
   await writePrivate(authorityKeyPath(dir), authority.key)
@@ -99,10 +103,14 @@ async function newAuthority({ dir, clusterId }: ClusterState): Promise<KeyPair> 
 /**
  * Creates the initial users and ACLs as metadata records. Plaintext passwords are stored only in the client configs.
  */
-async function createUsers(dir: string, authority: string): Promise<void> {
+export async function createUsers(
+  dir: string,
+  authority: string,
+  passwords: Readonly<Record<string, string>> = {},
+): Promise<void> {
   const credentials = []
   for (const name of [adminUser, appUser]) {
-    const password = randomBytes(18).toString('base64url')
+    const password = passwords[name] ?? newPassword()
     await writePrivate(clientConfigPath(dir, name), javaSettings({ user: name, password, authority }))
     credentials.push(...scramCredentials({ name, password, salt: randomBytes(16) }))
   }

@@ -2,6 +2,7 @@
 import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { quoteJaas } from '../../config/jaas.ts'
 import { systemCode } from '../common/failure.ts'
 import { securityPath } from './cluster-files.ts'
 import type { NodeState } from './cluster-state.ts'
@@ -23,6 +24,8 @@ export const authorityPath = (dir: string): string => join(securityPath(dir), 'c
 export const nodeKeyPath = (dir: string, id: number): string => join(securityPath(dir), `node-${id}.pem`)
 /** Path of the initial users and ACLs of a new cluster. */
 export const initialRecordsPath = (dir: string): string => join(securityPath(dir), 'initial-records.json')
+/** Path of the admin's password, which exists only while lost credentials are being replaced. */
+export const passwordResetPath = (dir: string): string => join(securityPath(dir), 'password-reset')
 
 /** The certificate of a node; undefined if there is none. */
 export function certificateOf(dir: string, id: number): X509Certificate | undefined {
@@ -56,6 +59,17 @@ export function securityConfigs(dir: string, node: NodeState): readonly (readonl
     ['super.users', `User:${adminUser}`],
     ['samsa.peer.principals', `User:${nodeSubject}`],
     ...(initial === undefined ? [] : [['samsa.initial.security', initial] as const]),
+  ]
+}
+
+/** Returns the configs that let the admin authenticate while lost credentials are being replaced. */
+export function passwordResetConfigs(dir: string): readonly (readonly [string, string])[] {
+  const password = readSyncIfExists(passwordResetPath(dir))
+  if (password === undefined) return []
+  const module = 'org.apache.kafka.common.security.plain.PlainLoginModule'
+  return [
+    ['sasl.enabled.mechanisms', 'PLAIN'],
+    ['listener.name.sasl_ssl.plain.sasl.jaas.config', `${module} required user_${adminUser}=${quoteJaas(password)};`],
   ]
 }
 

@@ -108,16 +108,29 @@ async function startDownNodes(dir: string, flags: UpFlags): Promise<Start & { re
   await waitForKilledNodes((stored?.nodes ?? []).filter(({ id }) => !running.has(id)))
   const existing = stored === undefined ? undefined : await existingCluster(stored, running, flags)
   if (existing !== undefined && running.size === 0) rejectLostQuorum(existing, flags)
-  const state = existing === undefined ? await newCluster(dir, flags) : await changedCluster(existing, running, flags)
-  if (flags.set !== undefined) await validateConfigs(state)
+  const planned = existing === undefined ? await newCluster(dir, flags) : await changedCluster(existing, running, flags)
+  if (flags.set !== undefined) await validateConfigs(planned)
   if (previous === undefined) await writeGitignore(dir)
-  if (state.secure === true) await (await import('../../local-cluster/prepare-security.ts')).prepareSecurity(state)
+  const state = planned.secure === true ? await withCredentials(planned, running, flags) : planned
   const down = state.nodes.filter(({ id }) => !running.has(id)).map(({ id }) => id)
   const start = { before: existing, state, started: down, isNew: previous === undefined }
   if (down.length === 0) return start
   // The machine may have lost the address of an earlier --host.
   await checkAddresses(state)
   return { ...start, state: await startNodes(await withAdvertisedPorts(await withHttpPorts(state, down), down), down) }
+}
+
+/** Creates, renews or replaces the credentials of a secure cluster. */
+async function withCredentials(
+  state: ClusterState,
+  running: ReadonlySet<number>,
+  flags: UpFlags,
+): Promise<ClusterState> {
+  const { hasLostCredentials, prepareSecurity } = await import('../../local-cluster/prepare-security.ts')
+  if (await hasLostCredentials(state.dir))
+    return (await import('./rebuilt-credentials.ts')).rebuildCredentials(state, running, flags.timeout * 1000)
+  await prepareSecurity(state)
+  return state
 }
 
 async function copyOfSaved(name: string, previous: ClusterState | undefined, flags: UpFlags): Promise<ClusterState> {

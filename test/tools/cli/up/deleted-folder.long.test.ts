@@ -1,6 +1,6 @@
 /** Tests running several clusters without --port, and deleting a running cluster with `rm -rf .samsa`. */
 import { existsSync } from 'node:fs'
-import { mkdir, rename, rm, readFile, writeFile, cp } from 'node:fs/promises'
+import { mkdir, rename, rm, readdir, readFile, writeFile, cp } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
 import { runningNodes } from '../../../../lib/tools/local-cluster/processes.ts'
@@ -75,6 +75,26 @@ t.test('"up" rebuilds a state file that a power loss has left empty', async (t) 
     assertMatch(t, await run(one, 'up'), { code: 0, stderr: /was rebuilt/ })
     t.strictSame(await state(), { ...before, settings })
     assertMatch(t, await run(one, 'topic', 'describe', 'kept'), { code: 0 })
+  }
+})
+
+t.test('"up" replaces the credentials that a power loss has left empty, and keeps the others', async (t) => {
+  const [, two] = places
+  const file = (name: string): string => join(two, '.samsa', 'security', name)
+  const app = ['--command-config', file('app.properties')]
+  await run(two, 'up', '--secure', '--nodes', '1', '--port', '0')
+  await run(two, 'topic', 'create', 'kept')
+  const all = await readdir(file(''))
+  for (const names of [['admin.properties'], [...all, '../cluster.json', '../node-1.properties']]) {
+    const before = await readFile(file('app.properties'), 'utf8')
+    await run(two, 'down')
+    for (const name of names) await writeFile(file(name), '')
+    assertMatch(t, await run(two, 'up'), { code: 0, stderr: /Replacing them/ })
+    for (const login of [[], app])
+      assertMatch(t, await run(two, 'topic', 'list', ...login), { code: 0, stdout: /kept/ })
+    t.equal((await readFile(file('app.properties'), 'utf8')) !== before, names.includes('app.properties'))
+    t.strictSame(await readdir(file('')), all)
+    t.notMatch(await readFile(file('../node-1.properties'), 'utf8'), /jaas/)
   }
 })
 
