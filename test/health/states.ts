@@ -4,9 +4,10 @@
  */
 import { readdir, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import type { FaultKind } from '../../lib/common/fault-table.ts'
 import { runChild, stdoutOf } from '../support/children.ts'
-import { program } from '../support/node-process.ts'
+import { program, samsa } from '../support/node-process.ts'
 import { noSmallDisk, withOwnMounts } from '../support/small-disk.ts'
 import { until } from '../support/waiting.ts'
 import type { Site } from './interfaces.ts'
@@ -121,6 +122,15 @@ export const states: readonly State[] = [
     findings: ['missingFiles 3'],
     leave: ['topic delete archive'],
   },
+  {
+    name: 'read errors',
+    enter: breakSector,
+    ...healthy,
+    rating: 'degraded',
+    nodes: 'running running impaired',
+    findings: ['readErrors 3'],
+    leave: ['topic delete worn'],
+  },
   // A node that has lost its disk restarts, and copies its replicas again.
   { name: 'rollback 3', fault: 'rollback', enter: ['chaos backup 3', 'chaos rollback 3 --force'], ...healthy },
   { ...chaos('wipe', '3 --force'), ...healthy },
@@ -154,6 +164,27 @@ async function removeSegment({ must, dir }: Site): Promise<() => Promise<void>> 
   await rename(file, join(dir, '..', 'segment'))
   await must('chaos start 3')
   return () => rename(join(dir, '..', 'segment'), file)
+}
+
+/** Makes the only copy of a record unreadable on node 3. The record must be served again when the disk recovers. */
+async function breakSector({ must, run, dir, untilHealthy }: Site): Promise<() => Promise<void>> {
+  await must('topic create worn --partitions 3 -r 1')
+  for (const partition of [0, 1, 2]) await must(`produce worn --partition ${partition}`, 'unreadable\n')
+  await must('chaos stop 3')
+  const [flag, fixture] = [join(dir, '..', 'bad-sector'), pathToFileURL('dist-test/health/bad-sector.fixture.js')]
+  const env = { SAMSA_DIR: dir, SAMSA_NODE_OPTIONS: `--import ${fixture.href}`, BAD_SECTOR: flag }
+  stdoutOf('chaos start 3', await samsa(['chaos', 'start', '3'], { env }))
+  await untilHealthy()
+  await writeFile(flag, '')
+  await until('node 3 has failed to read', async () => {
+    await run('consume worn --exit-at-end --timeout 2')
+    return (await run('status')).stdout.includes('could not read')
+  })
+  return async () => {
+    await rm(flag)
+    if ((await must('consume worn --exit-at-end')) !== 'unreadable\n'.repeat(3)) throw new Error('a record is lost')
+    for (const action of ['stop', 'start']) await must(`chaos ${action} 3`)
+  }
 }
 
 /** Restarts node 3 on a small, empty file system in its own mount namespace, and fills that file system. */

@@ -28,6 +28,7 @@ MKFS = {
 }
 NEW_MOUNTS, NEW_PIDS, NEW_NETWORK = 0x20000, 0x20000000, 0x40000000
 LOOP_GET_STATUS, LOOP_CONFIGURE, LOOP_GET_FREE, LOOP_AUTOCLEAR = 0x4C05, 0x4C0A, 0x4C82, 4
+PROCESS_MADVISE, MADV_PAGEOUT = 440, 21
 libc = ctypes.CDLL(None, use_errno=True)
 now = time.monotonic
 Result = collections.namedtuple('Result', 'code out text')
@@ -227,6 +228,7 @@ class Machine:
         with open(path, 'rb', 0) as file:
             if os.fstat(file.fileno()).st_dev != os.stat(self.home).st_dev:
                 raise RuntimeError(f'{path} is on another disk')
+            _page_out(path)
             # Other files may have the same content, so try each candidate.
             for sector in self.drive('find', os.pread(file.fileno(), SECTOR, index * SECTOR)):
                 os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
@@ -267,6 +269,17 @@ def within(seconds, test, pause=0.05):
     while not (result := test()) and now() < end:
         time.sleep(pause)
     return result
+
+
+def _page_out(path):
+    """Evicts a file from the nodes that have mapped it, as memory pressure would."""
+    for pid in _pids():
+        for line in _read(f'/proc/{pid}/maps').splitlines():
+            if line.endswith(path):
+                start, end = (int(address, 16) for address in line.split()[0].split('-'))
+                process = os.pidfd_open(pid)
+                libc.syscall(PROCESS_MADVISE, process, struct.pack('PN', start, end - start), 1, MADV_PAGEOUT, 0)
+                os.close(process)
 
 
 def _is_unused(device):

@@ -1,10 +1,11 @@
 """Runs the controls and the power loss tests, each in its own namespaces. See docs/testing.md."""
 import importlib.util
 import os
+import shutil
 import subprocess
 import sys
 
-FILE_SYSTEMS = ('ext4', 'xfs', 'btrfs')
+FILE_SYSTEMS = os.environ.get('FS', 'ext4 xfs btrfs').split()
 
 
 def cuts(fs):
@@ -20,7 +21,7 @@ def cuts(fs):
 
 # Each command has its expected exit code. Without flushing, the strict check must find lost records.
 SUITES = {
-    'control': [('control.py', 0), ('campaign.py all ext4 --strict --seconds 3 --cuts 4', 1)],
+    'control': [(f'control.py {" ".join(FILE_SYSTEMS)}', 0), ('campaign.py all ext4 --strict --seconds 3 --cuts 4', 1)],
     'cuts': [(command, 0) for fs in FILE_SYSTEMS for command in cuts(fs)],
     'sectors': [(f'sectors.py {fs}', 0) for fs in FILE_SYSTEMS],
 }
@@ -37,6 +38,8 @@ if not set(names) <= set(SUITES):
     sys.exit(f'Usage: npm run test:power -- [{"] [".join(SUITES)}]')
 if sys.platform != 'linux' or os.geteuid() != 0:
     sys.exit('These tests need Linux and root.')
+if missing := [f'mkfs.{fs}' for fs in FILE_SYSTEMS if shutil.which(f'mkfs.{fs}') is None]:
+    sys.exit(f'These tests need {" and ".join(missing)}. The variable FS selects other file systems.')
 # A missing package also ends a script with exit code 1, which would pass as the control's expected fault.
 if names != ['sectors'] and importlib.util.find_spec('confluent_kafka') is None:
     sys.exit('These tests need the Python package confluent-kafka.')

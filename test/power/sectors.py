@@ -1,7 +1,7 @@
 """Makes one sector unreadable in each kind of file of a leader. Consumers must still receive all records."""
 import glob
+import json
 import os
-import re
 import sys
 from lab import PORT, SAMSA, SECTOR, Machine, cut, main, within
 
@@ -15,6 +15,8 @@ KINDS = [
     'index/LOG',
     'samsa-format'
 ]
+CASES = [(kind, when) for kind in KINDS for when in ('while running', 'before a start')]
+CASES.append(('journal/*.journal', 'without readers'))
 SERVERS = ','.join(f'127.0.0.1:{PORT + index}' for index in range(3))
 
 
@@ -22,6 +24,40 @@ def start(machine):
     machine.must(f'samsa up --port {PORT}')
     if not within(30, lambda: machine.run('samsa status').code == 0, 0.5):
         raise RuntimeError('the cluster is not healthy')
+
+
+def check(machine, kind, when, expected):
+    """Breaks a sector of the preferred leader. Returns the fault, if any."""
+    def partition():
+        return json.loads(machine.must('samsa topic describe t --json'))['topics'][0]['partitionList'][0]
+
+    def leads():
+        machine.run('samsa leader elect')
+        return partition()['leader'] == node
+
+    node = partition()['replicas'][0]
+    if when == 'before a start':
+        machine.must(f'samsa chaos stop {node}')
+    elif not within(30, leads):
+        raise RuntimeError(f'node {node} does not lead')
+    machine.settle()
+    path = max(glob.glob(f'{machine.home}/.samsa/node-{node}/{kind}'), key=os.path.getsize)
+    machine.break_sector(path, os.path.getsize(path) // SECTOR // 2)
+    if when == 'before a start':
+        started = machine.run(f'samsa chaos start {node}')
+        if started.code == 0:
+            within(30, leads)
+        elif 'disk' not in started.text:
+            return f'the error does not mention the disk: {started.text}'
+        else:
+            print(started.text)
+    if when == 'without readers':
+        if not within(150, lambda: not os.path.exists(path), 1):
+            return 'the journal is not drained'
+        if f'The disk of node {node} could not read' not in machine.run('samsa status').text:
+            return 'the status does not name the disk'
+    if machine.run(f'timeout 40 {SAMSA} consume t --exit-at-end -b {SERVERS}').out != expected:
+        return 'the consumer lacks records'
 
 
 def scene():
@@ -37,31 +73,14 @@ def scene():
     machine.must('samsa down')
     machine.settle()
     [saved], faults = cut(machine), []
-    for kind in KINDS:
-        for restarts in (False, True):
-            machine.boot(saved)
-            start(machine)
-            leader = re.search(r'"leader": ?(\d)', machine.must('samsa topic describe t --json'))[1]
-            if restarts:
-                machine.must(f'samsa chaos stop {leader}')
-            machine.settle()
-            path = max(glob.glob(f'{machine.home}/.samsa/node-{leader}/{kind}'), key=os.path.getsize)
-            label = f'{kind} {"before a start" if restarts else "while running"}'
-            try:
-                machine.break_sector(path, os.path.getsize(path) // SECTOR // 2)
-            except RuntimeError:
-                if restarts or not kind.startswith('index/'):
-                    raise
-                print(label, 'not tested: LevelDB keeps the page in memory')
-                cut(machine)
-                continue
-            if restarts:
-                machine.run(f'samsa chaos start {leader} && samsa leader elect')
-            is_complete = machine.run(f'timeout 40 {SAMSA} consume t --exit-at-end -b {SERVERS}').out == expected
-            print(label, 'held' if is_complete else 'FAULT', f'after {machine.drive("fail")} failed reads')
-            if not is_complete:
-                faults.append(label)
-            cut(machine)
+    for kind, when in CASES:
+        machine.boot(saved)
+        start(machine)
+        fault = check(machine, kind, when, expected)
+        print(kind, when, f'FAULT: {fault}' if fault else 'held', f'after {machine.drive("fail")} failed reads')
+        if fault:
+            faults.append(f'{kind} {when}')
+        cut(machine)
     return ', '.join(faults)
 
 

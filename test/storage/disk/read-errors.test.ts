@@ -26,3 +26,25 @@ for (const folder of ['journal', 'segments'])
     failures = 1
     t.strictSame([(await readAll(log)).length, log.isDamaged], [1, false])
   })
+
+t.test('the drain reports only the log with a bad sector, and continues once that log is emptied', async (t) => {
+  const store = await openTestStore(temporaryDirectory())
+  t.teardown(() => store.close())
+  const [bad, intact] = [await store.logs.open(partition(1)), await store.logs.open(partition(2))]
+  const reported = new Set<unknown>()
+  store.logs.onUnreadable((topicPartition) => reported.add(topicPartition))
+  for (const log of [intact, bad, bad, bad, intact]) await appendOne(log)
+  const sector = Buffer.from((await readAll(bad))[2])
+  replaceBuiltins(t, fs, ({ readv }) => ({
+    readv: (descriptor, parts, position, done) =>
+      readv(descriptor, parts, position, (error, count) =>
+        done(Buffer.concat(parts).includes(sector) ? systemError('EIO') : error, count),
+      ),
+  }))
+  await drain(store)
+  t.strictSame([[...reported], store.layout().segmentBytes], [[partition(1)], intact.sizeBytes])
+  assertMatch(t, store.layout().drainProblem, /cannot read/)
+  await bad.resetTo(0)
+  await drain(store)
+  t.strictSame([store.layout().drainProblem, (await readAll(intact)).length], [undefined, 2])
+})
