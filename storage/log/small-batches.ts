@@ -8,6 +8,7 @@ import type { Journal } from '../journal/journal.ts'
 import type { BatchRun, EntrySpan } from './batch-runs.ts'
 import { fileHeaderBytes, type JournalFile } from '../journal/journal-file.ts'
 import { storageError } from '../leveldb/database.ts'
+import { isCorruption } from '../types.ts'
 
 /** The part of the journal that a sweep holds in memory. */
 const windowBytes = 1 << 20
@@ -94,20 +95,31 @@ export class SmallBatches {
   /** Returns the batches in one buffer, which ends before the first missing batch. The caller may `release` it. */
   async read(run: BatchRun): Promise<Buffer> {
     const copy = new RunCopy(run)
-    this.#next ??= { copies: [], swept: this.#sweep() }
+    this.#next ??= { copies: [], swept: this.#sweepNext() }
     this.#next.copies.push(copy)
-    await this.#next.swept
+    try {
+      await this.#next.swept
+    } catch (error) {
+      if (!isCorruption(error)) throw error
+      // The bad sector may belong to another log, so continue with one batch at a time.
+      if (copy.position < Infinity) await this.#sweep([copy], 0)
+    }
     return copy.copied
   }
 
-  async #sweep(): Promise<void> {
+  async #sweepNext(): Promise<void> {
     await new Promise((resolve) => setImmediate(resolve))
-    let copies = this.#next?.copies ?? []
+    const copies = this.#next?.copies ?? []
     this.#next = undefined
+    await this.#sweep(copies, windowBytes)
+  }
+
+  async #sweep(unfinished: readonly RunCopy[], stepBytes: number): Promise<void> {
+    let copies = unfinished
     while (copies.length > 0) {
       const from = copies.reduce((first, { position }) => Math.min(first, position), Infinity)
       const info = this.#journal.fileOf(from)
-      const limit = Math.max(from + 1, Math.min(from + windowBytes, info?.end ?? 0))
+      const limit = Math.max(from + 1, Math.min(from + stepBytes, info?.end ?? 0))
       const memory = takeBuffer(copies.reduce((end, copy) => Math.max(end, copy.endBelow(limit)), 0) - from)
       const window = viewOf(memory, 0, info === undefined ? 0 : await readAt(info, from + headerBytes, memory))
       for (const copy of copies) copy.copy(window, from, limit)

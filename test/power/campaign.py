@@ -113,7 +113,7 @@ def complaints(m):
 
 def judge(label, history, until, is_strict, has_restarted=True):
     if has_restarted and not all([is_ready(m) for m in machines]):
-        faults, loss = ['a node did not start'], {}
+        faults, loss = [f'a node did not start: {[(processes[m].poll(), m.said[-300:]) for m in machines]}'], {}
     else:
         faults, loss = client.check(servers, history, until, is_strict)
     print(label, json.dumps(loss), 'FAULTS' if faults else 'held', *faults, *sum(map(complaints, machines), []))

@@ -27,13 +27,14 @@ for (const folder of ['journal', 'segments'])
     t.strictSame([(await readAll(log)).length, log.isDamaged], [1, false])
   })
 
-t.test('the drain reports only the log with a bad sector, and continues once that log is emptied', async (t) => {
-  const store = await openTestStore(temporaryDirectory())
+t.test('a bad sector affects only its own log, and the drain continues once that log is emptied', async (t) => {
+  const store = await openTestStore(temporaryDirectory(), { tailCacheBytes: 0 })
   t.teardown(() => store.close())
   const [bad, intact] = [await store.logs.open(partition(1)), await store.logs.open(partition(2))]
   const reported = new Set<unknown>()
   store.logs.onUnreadable((topicPartition) => reported.add(topicPartition))
   for (const log of [intact, bad, bad, bad, intact]) await appendOne(log)
+  const expected = (await readAll(intact)).map((batch) => Buffer.from(batch))
   const sector = Buffer.from((await readAll(bad))[2])
   replaceBuiltins(t, fs, ({ readv }) => ({
     readv: (descriptor, parts, position, done) =>
@@ -41,6 +42,8 @@ t.test('the drain reports only the log with a bad sector, and continues once tha
         done(Buffer.concat(parts).includes(sector) ? systemError('EIO') : error, count),
       ),
   }))
+  const [batches] = await Promise.all([readAll(intact), assertRejects(t, readAll(bad), { kind: 'corrupt' })])
+  t.strictSame(batches, expected)
   await drain(store)
   t.strictSame([[...reported], store.layout().segmentBytes], [[partition(1)], intact.sizeBytes])
   assertMatch(t, store.layout().drainProblem, /cannot read/)
