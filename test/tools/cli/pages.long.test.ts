@@ -53,7 +53,7 @@ ${firstProgram('docs/testing-your-app.md', '## Inject faults')}`,
       'samsa up --from shop': 'samsa down --wipe; samsa up --from shop',
     },
     omitted: {
-      'npm install --save-dev PATH/samsa-0.5.0.tgz': packed,
+      'npm install --save-dev PATH/samsa-0.6.0.tgz': packed,
     },
   },
   'docs/testing-examples.md': {
