@@ -12,6 +12,7 @@ import type { LogStore, Store } from '../../../storage/types.ts'
 import { assertMatch } from '../../support/assertions.ts'
 import { batchOf, batchWith, someTime, edited, withSection } from './batches.ts'
 import { brokerOver, type Fixture, silent, TestQuorum } from './fixture.ts'
+import { splitBatches } from '../../../lib/protocol/records/split.ts'
 
 function open(directory: string | undefined): Promise<Store> {
   return openStore({
@@ -33,7 +34,7 @@ async function valuesOf({ fetch }: Fixture<LogStore>, tp: TopicPartition): Promi
     const result = await fetch(tp, offset, { partitionMaxBytes: 10_000 })
     if (result.error !== 'NONE') throw new Error(result.error)
     if (result.records.length === 0) return values
-    for (const batch of result.records) {
+    for (const batch of splitBatches(Buffer.concat(result.records)).batches) {
       if (baseOffset(batch) !== offset) throw new Error(`${baseOffset(batch)} follows ${offset}`)
       values.push(...readRecords(batch).map((record) => String(record.value)))
       offset = nextOffset(batch)

@@ -110,7 +110,13 @@ t.test('a pause delays commits but not aborts, and ongoing and prepared transact
   const committed = watched(commit('commit'))
   await abort('abort')
   t.strictSame(states(), ['Empty', 'Ongoing', 'PrepareAbort'])
-  t.strictSame(service.openProducers(0), [1, 2])
+  t.strictSame(
+    service.openProducers(0).map(({ producerId, isDecided }) => [producerId, isDecided]),
+    [
+      [1, false],
+      [2, true],
+    ],
+  )
   t.equal(service.openProducers(1), undefined)
   pause.end()
   await turns()
