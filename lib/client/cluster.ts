@@ -113,11 +113,19 @@ export class Cluster {
   readonly deletedTopics: DeletedTopics
   readonly #topics = new Map<string, CachedTopic>()
   readonly #refreshing = new Map<string, Promise<TopicInfo>>()
+  readonly #source: Cluster | undefined
+  readonly #sharedLookups = new Map<string, Promise<MetadataView>>()
   #brokers = new Map<NodeId, BrokerInfo>()
   /** Every address that a broker has advertised. Bootstrap addresses are not necessarily among them. */
   readonly #advertised = new Set<string>()
 
-  constructor(options: Partial<ClusterOptions> & Pick<ClusterOptions, 'bootstrap'>, deps: ClientDeps) {
+  /** With `source`, this client gets its metadata through that one, so that a crowd of readers shares its lookups. */
+  constructor(
+    options: Partial<ClusterOptions> & Pick<ClusterOptions, 'bootstrap'>,
+    deps: ClientDeps,
+    source?: Cluster,
+  ) {
+    this.#source = source
     this.options = { ...defaultClusterOptions, ...options }
     this.deps = deps
     this.#pool = new ConnectionPool(this.options, deps)
@@ -132,17 +140,29 @@ export class Cluster {
     return this.#metadata(names, allowAutoTopicCreation, undefined)
   }
 
+  #sharedMetadata(names: readonly string[] | null, lastChoice: string | undefined): Promise<MetadataView> {
+    const key = JSON.stringify([names, lastChoice])
+    const lookup =
+      this.#sharedLookups.get(key) ??
+      this.#metadata(names, false, lastChoice).finally(() => this.#sharedLookups.delete(key))
+    this.#sharedLookups.set(key, lookup)
+    return lookup
+  }
+
   async #metadata(
     names: readonly string[] | null,
     allowAutoTopicCreation: boolean,
     lastChoice: string | undefined,
   ): Promise<MetadataView> {
     const topics = names === null ? null : names.map((name) => ({ name, topicId: zeroUuid }))
-    const view = await this.#tryInOrder(async (connection) => {
+    const send = async (connection: Connection): Promise<MetadataView> => {
       const response = await connection.request(metadataApi, { topics, allowAutoTopicCreation })
       if (response.errorCode !== 0) throw new ResponseError(errorName(response.errorCode), connection.address)
       return viewOf(response, connection.address)
-    }, lastChoice)
+    }
+    const view = await (this.#source === undefined
+      ? this.#tryInOrder(send, lastChoice)
+      : this.#source.#sharedMetadata(names, lastChoice))
     this.#brokers = new Map(view.brokers.map((broker) => [broker.id, broker]))
     for (const broker of view.brokers) this.#advertised.add(formatAddress(broker))
     const readAt = this.deps.clock.monotonic()

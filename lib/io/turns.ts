@@ -53,7 +53,7 @@ export class Turns {
    * cost more than an occasional unnecessary wait.
    */
   #spentMs: Millis = 0
-  /** The part of the next budget that an unfinished urgent job needs. */
+  /** The part of the next budget that an unfinished urgent job or new connections need. */
   #urgentMs: Millis = 0
   /** The queues that are not empty, in the order in which they are served. */
   readonly #queues = new Map<string, Queue>()
@@ -154,8 +154,16 @@ export class Turns {
       const step = steps.next()
       if (step.done === true) return step.value
     } while (this.clock.monotonic() < deadline)
-    this.#urgentMs = sliceLimitMs
+    this.#urgentMs = Math.max(this.#urgentMs, sliceLimitMs)
     return new Promise((resolve) => setImmediate(resolve)).then(() => this.hurry(kind, steps))
+  }
+
+  /**
+   * Limits the next turn to one step. Node.js accepts only one connection for each listener in a turn, so with full
+   * turns, a crowd of new clients would time out in the backlog, and then connect again.
+   */
+  acceptedConnection(): void {
+    if (this.#isScheduled) this.#urgentMs = this.#budgetMs
   }
 
   /** Returns the longest slice since the previous call. */

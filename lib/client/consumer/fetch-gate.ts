@@ -7,9 +7,11 @@ export interface FetchLimits {
   readonly maxBytes: number
 }
 
-/** The part of a Fetch response that takes memory. */
+/** The part of a Fetch response that a gate inspects. */
 export interface FetchedRecords {
-  readonly responses: readonly { readonly partitions: readonly { readonly records: Buffer | null }[] }[]
+  readonly responses: readonly {
+    readonly partitions: readonly { readonly errorCode: number; readonly records: Buffer | null }[]
+  }[]
 }
 
 /** Decides when and how much one consumer fetches. */

@@ -139,6 +139,13 @@ export async function decodedBatch(batch: FetchedBatch): Promise<RecordChunk> {
   return decodeBatch(batch)
 }
 
+const noBytes = Buffer.alloc(0)
+
+/** Empties a batch that was processed. A suspended generator keeps the values of its last iteration in memory. */
+export function forgetBytes(batch: { bytes: Buffer }): void {
+  batch.bytes = noBytes
+}
+
 /** Wraps a batch that did not come from a fetch, so that all of its records are decoded. */
 export function wholeBatch({ topic, partition }: NamedPartition, bytes: Buffer): FetchedBatch {
   return { topic, partition, bytes, from: 0, to: Infinity, highWatermark: -1, skipped: false }

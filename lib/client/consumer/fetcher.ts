@@ -328,7 +328,10 @@ export class Fetcher {
       connection.supports(fetchApi, fetchByName + 1) && fetches.every(({ topicId }) => topicId !== zeroUuid)
     let session = this.#sessions.get(replica)
     if (session === undefined) this.#sessions.set(replica, (session = new FetchSession(partitionMaxBytes)))
+    const queuedAt = this.#now()
     const send = ({ maxWaitMs, maxBytes }: FetchLimits): Promise<ResponseOf<typeof fetchApi>> => {
+      // Waiting for memory does not count towards the timeout of the retries.
+      for (const { position } of fetches) position.failingSince &&= position.failingSince + this.#now() - queuedAt
       const request = connection.request(
         fetchApi,
         {

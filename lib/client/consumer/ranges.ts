@@ -9,7 +9,7 @@ import { ResponseError } from '../errors.ts'
 import { type NamedPartition, partitionKey } from '../topic-partition.ts'
 import { Fetcher } from './fetcher.ts'
 import { truncationText } from './consumer-options.ts'
-import { decodedBatch, type FetchedBatch, type RecordChunk } from './fetched-batches.ts'
+import { decodedBatch, forgetBytes, type FetchedBatch, type RecordChunk } from './fetched-batches.ts'
 import { turnsOf } from '../../io/shared-loop.ts'
 
 /** Where to start in each partition; `last` counts readable records back from the end. */
@@ -153,6 +153,7 @@ export async function* readBatches(
         ends.delete(partitionKey(batch))
         consumer.unassign(batch.topic, batch.partition)
       }
+      forgetBytes(batch)
       if (turns.mustYield('reading records')) await turns.next('reading records')
     }
   } finally {

@@ -33,11 +33,11 @@ export interface NodeBudget {
 }
 
 /**
- * Divides about half of the memory above `baseBytes`. The rest is left for the heap, and for garbage that has not been
- * collected yet. A config that is set explicitly replaces its share.
+ * Divides about a third of the memory above `baseBytes`. The rest is left for the heap, and for garbage that has not
+ * been collected yet. A config that is set explicitly replaces its share.
  */
 export function memoryShares(config: BrokerConfig, totalBytes: number): MemoryShares {
-  const unit = Math.floor(Math.max(minDividedBytes, totalBytes - baseBytes) / 16)
+  const unit = Math.floor(Math.max(minDividedBytes, totalBytes - baseBytes) / 24)
   const configured = (name: 'samsa.tail.cache.bytes' | 'log.cleaner.dedupe.buffer.size'): number =>
     config[explicit].has(name) ? config[name] : Math.min(config[name], unit)
   const requests = config['queued.max.request.bytes']

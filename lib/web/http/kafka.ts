@@ -69,6 +69,7 @@ export class Kafka {
         requestTimeoutMs: timeoutMs,
       },
       { ...this.deps, fetchGate },
+      fetchGate && this.cluster,
     )
   }
 

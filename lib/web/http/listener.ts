@@ -7,6 +7,7 @@ import type { Address } from '../../common/address.ts'
 import type { Millis } from '../../common/ids.ts'
 import type { Logger } from '../../common/deps.ts'
 import type { SocketBudget } from '../../io/socket-budget.ts'
+import type { Turns } from '../../io/turns.ts'
 
 const keepAliveMs: Millis = 60_000
 /** Connections beyond this limit are closed. */
@@ -42,13 +43,14 @@ export class HttpListener {
     load: () => Promise<ConnectionServer>,
     logger: Logger,
     secure: Secure = (socket, ready) => ready(socket),
-    budget?: SocketBudget,
+    node?: { readonly sockets: SocketBudget; readonly turns: Turns },
   ) {
     this.#load = load
     this.#logger = logger
     this.#secure = secure
-    this.#budget = budget
+    this.#budget = node?.sockets
     this.#port = createServer({ pauseOnConnect: true, noDelay: true }, (socket) => void this.#accept(socket))
+    this.#port.on('connection', () => node?.turns.acceptedConnection())
     this.#port.maxConnections = maxConnections
   }
 

@@ -93,6 +93,8 @@ export function streamed(context: Context, { stopped, logger }: StreamDeps, prod
       stopped.removeEventListener('abort', end)
     }
   })
+  // Without this header, the adapter reads the first chunks ahead, and keeps them for as long as the stream lasts.
+  if (outgoing.req.httpVersion !== '1.0') context.header('Transfer-Encoding', 'chunked')
   return context.newResponse(body)
 }
 

@@ -5,8 +5,11 @@
  * fails or does not progress in the second half of the run. Requires Linux.
  *
  *   node bin/build/run.js test/bench/budget/pressure.bench.ts [--megabytes 512] [--clients 500] [--batch 1000000]
+ *
+ * LOGS=FILE saves the logs of the nodes.
  */
 import { once } from 'node:events'
+import { writeFileSync } from 'node:fs'
 import { get } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
@@ -92,14 +95,16 @@ const live = {
   },
   async tail(id: number, advance) {
     for (;;) {
-      let lines = 0
+      let [lines, last] = [0, undefined]
       const response = await openTail(id)
       for await (const chunk of response) {
+        last = chunk
         advance(chunk.includes('"offset"') ? chunk.length : 0)
         for (let at = chunk.indexOf(10); at >= 0; at = chunk.indexOf(10, at + 1)) lines++
         if (lines >= historyRecords) break
       }
-      if (lines < historyRecords) throw new Error(`the stream ended with status ${response.statusCode}`)
+      if (lines < historyRecords)
+        throw new Error(`the stream ended with status ${response.statusCode}: ${last?.subarray(-200)}`)
     }
   },
 }
@@ -197,6 +202,7 @@ try {
   const logStarts = nodes.map(({ log }) => log.length)
   const clients = await run()
   const log = nodes.map((node, index) => node.log.slice(logStarts[index])).join('')
+  if (process.env.LOGS) writeFileSync(process.env.LOGS, log)
   const count = (pattern: RegExp) => log.match(pattern)?.length ?? 0
   for (const kind of Object.keys(live)) {
     const own = clients.filter((client) => client.kind === kind)

@@ -173,6 +173,6 @@ t.test('a large budget keeps the earlier defaults, and an explicit config replac
     'log.cleaner.dedupe.buffer.size': 70,
   }
   t.strictSame(sharesOf({ 'samsa.memory.bytes': 4096 }), [125, 16, 128])
-  t.strictSame(sharesOf({ 'samsa.memory.bytes': 256 }), [12, 6, 6])
+  t.strictSame(sharesOf({ 'samsa.memory.bytes': 256 }), [8, 4, 4])
   t.strictSame(sharesOf({ 'samsa.memory.bytes': 256, ...explicit }), [90, 16, 70])
 })

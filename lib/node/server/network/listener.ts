@@ -164,6 +164,7 @@ export class Listener {
   }
 
   #accept(socket: Socket): void {
+    this.#deps.turns.acceptedConnection()
     this.#waiting.add(socket)
     socket.once('close', () => this.#waiting.delete(socket))
     if (this.#tls !== undefined || this.#options.requiresSasl === true) this.#deps.unauthenticated.add(socket)

@@ -45,12 +45,10 @@ export async function bindHttp(
     const streamSlots = { free: Math.ceil(budget.sockets.limit / socketsPerStream) }
     return new HttpServer({ ...options, connectUrl }, { ...deps, connect, memory: budget.pools.http, streamSlots })
   }
-  const listener = new HttpListener(
-    load,
-    deps.logger,
-    address.name === 'HTTPS' ? secure(config, deps) : undefined,
-    budget.sockets,
-  )
+  const listener = new HttpListener(load, deps.logger, address.name === 'HTTPS' ? secure(config, deps) : undefined, {
+    sockets: budget.sockets,
+    turns: deps.turns,
+  })
   try {
     const port = await listener.bind({ host: bindHost(address.host), port: address.port })
     return { endpoint: endpointFor(address, port, []), stop: () => listener.stop() }

@@ -26,6 +26,7 @@ import {
 import { decodeParameter, encodeWith, RecordSelector } from '../records/schemas.ts'
 import type { SearchField } from '../records/search.ts'
 import { eventType, jsonEventText, streamed, type StreamDeps, takeStreamSlot } from '../stream.ts'
+import type { RecordChunk } from '../../../client/consumer/fetched-batches.ts'
 
 const partition = v.optional(numberText(0, 1_000_000))
 const streaming = v.object({
@@ -161,7 +162,8 @@ async function streamRecords(
             ended,
             client,
           )
-    for await (const chunk of chunks) {
+    // This is a function so that its texts can be collected while the stream waits.
+    const deliver = async (chunk: RecordChunk): Promise<void> => {
       const idAt = positionsAround(whole.topicId, positions, chunk.partition)
       let found = 0
       for await (const { matches } of selector.select(chunk, left, ended)) {
@@ -175,6 +177,9 @@ async function streamRecords(
       }
       positions.set(chunk.partition, chunk.nextOffset)
       await progress.add(chunk, found, positionsText(whole.topicId, positions) + suffix())
+    }
+    for await (const chunk of chunks) {
+      await deliver(chunk)
       if (left === 0) break
     }
     if (!ended.aborted) await progress.finish(endId)

@@ -31,6 +31,8 @@ export class ReaderMemory implements FetchGate {
   /** The brokers whose last response was empty and immediate. */
   readonly #idle = new Set<NodeId>()
   #hasRecords = false
+  /** A leader may move during a long wait, so the retry of a failed fetch does not wait that long again. */
+  #hasFailed = false
   /** The fetch that is queued or in flight, unless it is a long poll. A reader has one place in the pool's queue. */
   #current: MemoryAccount | undefined
   /** The fetches that wait for that fetch, or for the delivery of its records. */
@@ -56,13 +58,20 @@ export class ReaderMemory implements FetchGate {
     const account = (this.#current = new MemoryAccount(waitingForBroker))
     const reserve = (): void => pool.set(account, copies * this.#largestBytes)
     if (pool.hasRoom) reserve()
-    else await new Promise<void>((resolve) => pool.wait(account, () => resolve(reserve())))
+    else
+      await new Promise<void>((resolve) =>
+        pool.wait(account, () => resolve(reserve()), this.#hasFailed ? 'express' : 'normal'),
+      )
+    this.#hasFailed = true
     try {
       const freeBytes = pool.waitingCount > 0 ? 0 : pool.limitBytes - pool.usedBytes
       const maxWaitMs = 2 * freeBytes >= pool.limitBytes ? wanted.maxWaitMs : 0
       if (maxWaitMs > 0) this.#endTurn(account)
       const response = await send({ maxWaitMs, maxBytes: freeBytes >= plentyBytes ? fetchBytes : smallFetchBytes })
-      if (!this.#hold(response) && maxWaitMs === 0) this.#idle.add(broker)
+      const isEmpty = !this.#hold(response)
+      this.#hasFailed =
+        isEmpty && response.responses.some(({ partitions }) => partitions.some(({ errorCode }) => errorCode !== 0))
+      if (isEmpty && maxWaitMs === 0) this.#idle.add(broker)
       return response
     } finally {
       pool.set(account, 0)

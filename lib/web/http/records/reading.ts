@@ -1,6 +1,6 @@
 /** Reads the records of a topic without a consumer group. */
 import { partitionBounds } from '../../../client/admin/group-offsets.ts'
-import { decodedBatch, type RecordChunk } from '../../../client/consumer/fetched-batches.ts'
+import { decodedBatch, forgetBytes, type RecordChunk } from '../../../client/consumer/fetched-batches.ts'
 import { parseStart, type Range, rangesFrom, readBatches, type Start } from '../../../client/consumer/ranges.ts'
 import { ResponseError } from '../../../client/errors.ts'
 import type { Millis, NodeId, Offset, Timestamp, TopicId } from '../../../common/ids.ts'
@@ -125,7 +125,7 @@ export async function resumedRanges(
 
 const kind = 'HTTP records'
 
-/** Reads ranges on a dedicated client, within the server's memory. */
+/** Reads ranges on a dedicated client, within the server's memory. A chunk is emptied when the next one is read. */
 export async function* readOnOwnClient(
   kafka: Kafka,
   ranges: readonly Range[],
@@ -140,7 +140,10 @@ export async function* readOnOwnClient(
     for await (const batch of readBatches(cluster, ranges, follow, ended)) {
       if (turns?.mayRun(kind) === false) await turns.next(kind)
       turns?.includeCallbacks()
-      yield await decodedBatch(batch)
+      const chunk = await decodedBatch(batch)
+      yield chunk
+      forgetBytes(batch)
+      Object.assign(chunk, { records: [] })
     }
   } finally {
     cluster.close()

@@ -68,9 +68,11 @@ export class RecordSelector {
     limit: number,
     abandoned?: AbortSignal,
   ): AsyncGenerator<SelectedSlice> {
+    const { turns, clock } = this.#kafka.deps
     for (let start = 0, left = limit; start < records.length;) {
       // Yield to the event loop between slices, because records that need no sandbox are formatted on the main thread.
-      if (!this.#hasFilter && (start > 0 || this.#heldBytes > sliceBytes)) await delay(this.#kafka.deps.clock, 0)
+      if (!this.#hasFilter && (start > 0 || this.#heldBytes > sliceBytes))
+        await (turns?.next('HTTP formatting') ?? delay(clock, 0))
       const selected = await this.#selectSlice(partition, sliceFrom(records, start), left, abandoned)
       start += selected.read
       left -= selected.matches.length
