@@ -28,6 +28,8 @@ export interface ReadLimits {
   readonly endOffset: Offset
   /** Return the first batch even if it is larger than `maxBytes`, so that a reader always makes progress (KIP-74). */
   readonly atLeastOne: boolean
+  /** The maximum number of batches that are read from disk. It must be positive. */
+  readonly maxStoredBatches?: number
   /** Lets each buffer of the result hold several consecutive batches, which saves a heap object for each batch. */
   readonly asRanges?: boolean
 }

@@ -73,6 +73,10 @@ export class Turns {
     this.#budgetMs = budgetMs
   }
 
+  get hasBacklog(): boolean {
+    return this.#queues.size > 0
+  }
+
   /** Whether another step may run now. If not, the caller continues with `defer` or `next`. */
   mayRun(kind: string, remote?: string, budgetMs = this.#budgetMs): boolean {
     if (this.#kind === undefined) {

@@ -158,3 +158,14 @@ t.test('async background jobs share one budget, which includes their work after 
     })()
   t.ok((await loop.longestTurnUntil(600)) <= 20)
 })
+
+t.test('while connections are being accepted, each turn runs one step', async (t) => {
+  const loop = new Loop()
+  for (const id of range(30)) loop.turns.defer('Fetch', () => loop.work(id, 1))
+  for (const _ of range(5)) {
+    loop.turns.acceptedConnection()
+    await turn()
+  }
+  t.strictSame(loop.ran, range(5))
+  t.ok((await loop.longestTurnUntil(30)) > 1, 'later turns have their full budget')
+})

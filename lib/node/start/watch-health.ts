@@ -32,6 +32,8 @@ export function watchHealth(context: BrokerContext, askNode: AskNode): HealthMon
       logger,
       image: () => quorum.image,
       isConnected: (nodeId) => peers.isConnected(nodeId),
+      isOverloaded: () =>
+        context.turns.hasBacklog && Object.values(context.budget.pools).some(({ hasRoom }) => !hasRoom),
       ping: (...request) => pingBroker(askNode, ...request),
     },
   )

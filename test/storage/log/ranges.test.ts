@@ -33,6 +33,7 @@ for (const place of ['journal', 'segments'])
     for (const [index, { batches }] of slices.entries())
       t.ok(Buffer.concat(batches).equals(Buffer.concat(written[index].slice(from))))
     t.ok(slices[0].batches.length <= 4, 'there is at most one buffer for each file')
+    t.equal((await logs[0].read(from, { ...limits, maxStoredBatches: 7 })).nextOffset, from + 7)
 
     const batch = written[0][700]
     for (const entry of readdirSync(join(folder, place), { recursive: true, withFileTypes: true })) {

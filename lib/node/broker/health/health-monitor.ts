@@ -39,6 +39,8 @@ export interface HealthDeps {
   readonly logger: Logger
   readonly image: () => MetadataImage
   readonly isConnected: (nodeId: NodeId) => boolean
+  /** Whether clients are waiting both for the memory and for the CPU time of this broker. */
+  readonly isOverloaded: () => boolean
   /** Resolves with undefined if the peer has not responded. */
   readonly ping: (
     nodeId: NodeId,
@@ -94,6 +96,7 @@ export class HealthMonitor {
   #pingTimer: Timer | undefined
   #checkTimer: Timer | undefined
   #isRunning = false
+  #overloadedAt: Millis = -Infinity
 
   constructor(options: HealthOptions, deps: HealthDeps) {
     this.#options = options
@@ -186,6 +189,7 @@ export class HealthMonitor {
   /**
    * Counts the unacknowledged records of a partition against its followers. If all of them are late, that may be load,
    * so a follower is blamed only after it has acknowledged nothing in any partition for the time of a complete stall.
+   * The same applies while this broker is overloaded, because its followers then fall behind in turn.
    */
   watchFollowers(role: Leader): void {
     for (const { id, advancedAt } of role.followers.values()) {
@@ -194,9 +198,10 @@ export class HealthMonitor {
     }
     const now = this.#deps.clock.monotonic()
     const { late, isAnyOnTime } = lateFollowers(role, now)
+    if (late.length > 0 && this.#deps.isOverloaded()) this.#overloadedAt = now
     for (const { id, mark: { at } = { at: now } } of late) {
       const stuckSince = Math.max(at, this.#peers.get(id)?.advancedAt ?? now)
-      if (isAnyOnTime) this.awaits(id, at)
+      if (isAnyOnTime && now - this.#overloadedAt > this.#options.limits.windowMs) this.awaits(id, at)
       else if (now - stuckSince >= lateAfterMs + this.#options.limits.slowMs) this.awaits(id, stuckSince)
     }
   }

@@ -44,6 +44,8 @@ interface Round {
   readonly returned: Map<SessionKey, readonly Buffer[]>
 }
 
+/** Both nodes handle each batch separately, so a megabyte of tiny batches would block their event loops. */
+const maxStoredBatches = 1024
 /** The backoff after a failed read. */
 const backoffMs: Millis = 1000
 
@@ -187,7 +189,7 @@ export class PartitionSender {
     const bucket = throttle(replica, this.#follower)
     bucket?.take(maxBytes, clock.monotonic())
     const records = await replica
-      .read(partition.position.fetchOffset, { maxBytes, endOffset, atLeastOne: true })
+      .read(partition.position.fetchOffset, { maxBytes, endOffset, atLeastOne: true, maxStoredBatches })
       .catch((error: unknown) => void this.#logFailure(partition, replica, error))
     bucket?.take((records?.sizeBytes ?? 0) - maxBytes, clock.monotonic())
     if (partition.state !== reading) markReached('a disk read for a follower is outdated', this.#follower)

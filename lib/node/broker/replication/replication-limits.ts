@@ -22,7 +22,7 @@ export const defaultReplicationLimits: ReplicationLimits = {
   pushWindowBytes: 4 << 20,
   maxUnstoredBytes: 8 << 20,
   maxMessagePartitions: 250,
-  maxResponseBatches: 16_384,
+  maxResponseBatches: 2048,
   offsetUpdateDelayMs: 25,
 }
 
