@@ -156,6 +156,14 @@ export class FrameSplitter {
     return frames
   }
 
+  /** Takes a chunk that was read in place, unless it fills its buffer. Returns false if the chunk needs `split`. */
+  extend(chunk: Buffer, length: number): boolean {
+    if (chunk !== this.#inPlace || length === chunk.length) return false
+    this.#inPlace = undefined
+    this.#filled += length
+    return true
+  }
+
   /** Like `push`, but passes each frame to `take` before parsing the next one. The chunk ends at `length`. */
   split(chunk: Buffer, take: (frame: Buffer) => void, length = chunk.length): void {
     let isInPlace = chunk === this.#inPlace

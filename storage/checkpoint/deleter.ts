@@ -3,7 +3,7 @@ import type { Logger } from '../../lib/common/deps.ts'
 import { markGone } from './log-checkpoint.ts'
 import type { Database, Operation } from '../leveldb/database.ts'
 import type { IndexWriter } from '../index/index-writer.ts'
-import { type LogNumber, table, tableRange } from '../leveldb/keys.ts'
+import { type LogNumber, table, tableKey } from '../leveldb/keys.ts'
 import type { SegmentFile } from '../segment-files/segment-file.ts'
 import type { SegmentFolder } from '../segment-files/segment-folder.ts'
 
@@ -22,6 +22,19 @@ const tablesOfLogs = [
 ]
 /** The approximate number of records that one commit deletes. */
 const deletionsPerCommit = 512
+/** The maximum number of logs that share their scans. */
+const logsPerScan = 64
+
+/** Groups logs with consecutive numbers, such as those of one topic, whose records are adjacent in every table. */
+function consecutiveRuns(logs: Iterable<LogNumber>): readonly (readonly [LogNumber, ...LogNumber[]])[] {
+  const runs: [LogNumber, ...LogNumber[]][] = []
+  for (const log of [...logs].sort((a, b) => a - b)) {
+    const run = runs.at(-1)
+    if (run?.at(-1) === log - 1 && run.length < logsPerScan) run.push(log)
+    else runs.push([log])
+  }
+  return runs
+}
 
 /** The background task that frees the space of deleted files and logs. */
 export class Deleter {
@@ -85,17 +98,18 @@ export class Deleter {
       await writer.commit(operations.splice(0))
       for (const log of finished.splice(0)) this.#logs.delete(log)
     }
-    for (const log of this.#logs) {
+    for (const logs of consecutiveRuns(this.#logs)) {
       if (this.#parts.isStopped() || (this.#isWoken && finished.length > 0)) break
       for (const letter of tablesOfLogs) {
-        for await (const pairs of index.scan(tableRange(letter, log), true)) {
+        const range = { gte: tableKey(letter, logs[0]), lt: tableKey(letter, logs[0] + logs.length) }
+        for await (const pairs of index.scan(range, true)) {
           operations.push(...pairs.map(([key]): Operation => ({ type: 'del', key })))
           if (this.#parts.isStopped()) return
           if (operations.length >= deletionsPerCommit) await commit()
         }
       }
-      operations.push(markGone(log))
-      finished.push(log)
+      operations.push(...logs.map((log) => markGone(log)))
+      finished.push(...logs)
       if (operations.length >= deletionsPerCommit) await commit()
     }
     if (operations.length > 0 && !this.#parts.isStopped()) await commit()

@@ -227,6 +227,7 @@ export class CoordinatorService<T extends ShardTypes> {
     const changed = [...this.#toCheck]
     this.#toCheck.clear()
     for (const partition of changed) partition.checkLeadership()
+    const affected = this.#metadataChanged ? this.#partitions : changed
     if (this.#metadataChanged) {
       const deleted = this.#deletedTopics
       this.#metadataChanged = false
@@ -235,7 +236,7 @@ export class CoordinatorService<T extends ShardTypes> {
     }
     if (this.#options.appendLingerMs === 0) this.#flush(() => true)
     else if (this.#options.appendLingerMs < 0) this.#flushByLoad()
-    for (const partition of this.#partitions) if (partition !== undefined) this.#schedule(partition)
+    for (const partition of affected) if (partition !== undefined) this.#schedule(partition)
   }
 
   /** Reschedules the timer for the partition's next deadline if that is earlier. A tick does that when it ends. */

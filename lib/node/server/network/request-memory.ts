@@ -52,9 +52,11 @@ export class RequestReader {
     this.splitter.mayReadLong = false
   }
 
-  /** Handles a read. Throws BadFrameError. */
-  receive(chunk: Buffer, length: number): void {
+  /** Handles a read, and returns false if it has only filled a part of the reserved memory. Throws BadFrameError. */
+  receive(chunk: Buffer, length: number): boolean {
     this.receivedBytes += length
+    // TLS delivers each record separately, and librdkafka sends hundreds of records for each megabyte.
+    if (this.#reservedBytes > 0 && this.splitter.extend(chunk, length)) return false
     try {
       this.splitter.split(chunk, this.#complete, length)
     } finally {
@@ -65,6 +67,7 @@ export class RequestReader {
     if (splitter.mayReadLong) pool.longReaders--
     splitter.mayReadLong = splitter.wasLarge && pool.hasRoom && pool.longReaders * bytesPerLongReader < pool.limitBytes
     if (splitter.mayReadLong) pool.longReaders++
+    return true
   }
 
   /** Whether the connection may read. If not, it must ask again after `finish` or `resume`. */
