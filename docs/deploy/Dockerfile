@@ -1,6 +1,6 @@
 # Build this image in the folder that contains the tarball from `npm pack`:
 #   docker build --tag samsa --file docs/deploy/Dockerfile .
-FROM node:22-slim
+FROM node:26-slim
 
 COPY samsa-*.tgz /tmp/samsa.tgz
 # The directories are those of Kafka's images, so that existing volume mounts keep working.
