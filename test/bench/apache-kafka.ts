@@ -12,7 +12,7 @@ import type { Cluster } from './clusters.ts'
 import { connectTo } from './target.ts'
 import type { TlsListeners } from './tls-listeners.ts'
 
-const kafkaVersion = '4.4.0'
+export const kafkaVersion = '4.4.0'
 const clusterId = 'c2Ftc2EtYmVuY2htYXJrcw'
 
 /** The heap size and garbage collector options that Kafka's start scripts use. */
@@ -87,6 +87,8 @@ function configOf(node: KafkaNode, nodes: readonly KafkaNode[], set: Configs, tl
     'controller.quorum.voters': nodes.map(({ id, controllerAddress }) => `${id}@${controllerAddress}`).join(','),
     'log.dirs': escapeProperty(`${node.configFile}.data`),
     'offsets.topic.replication.factor': Math.min(3, nodes.length),
+    'transaction.state.log.replication.factor': Math.min(3, nodes.length),
+    'transaction.state.log.min.isr': Math.min(2, nodes.length),
     // By default, the files of a deleted topic would be removed a minute later, during another measurement.
     'log.segment.delete.delay.ms': 250,
     ...tls?.nodeConfigs,

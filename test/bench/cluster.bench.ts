@@ -7,6 +7,11 @@
  *   npm run bench -- --peer none          measure only Samsa
  *   npm run bench -- --peer PROGRAM       compare with a cluster that the program starts and stops (see clusters.ts)
  *   npm run bench -- --peer FOLDER        compare with another build of Samsa
+ *   npm run bench -- --baseline FOLDER    also measure another build of Samsa, with --baseline-node PATH as its Node.js
+ *   npm run bench -- --kafka-set KEY=VALUE   change a config of Kafka, as --set does for Samsa
+ *   npm run bench -- --results FILE       save the results of each workload, and skip those that the file already has
+ *   npm run bench -- --publish --librdkafka PYTHON --results FILE   run all workloads, and update the manual
+ *   npm run bench -- --only services,transactions,flushed-writes,topics   needs a JDK
  *   npm run bench -- --only round-trips,batches,large-batches,read-back,pipelined
  *   npm run bench -- --only json-lz4,json-zstd,json-gzip,many-partitions
  *   npm run bench -- --only mixed,beside-gzip,beside-zstd,beside-replay   several tenants; not run by default
@@ -30,16 +35,19 @@ import { Producer } from '../../lib/client/index.ts'
 import { proportionalMegabytes } from '../support/memory.ts'
 import { until } from '../support/waiting.ts'
 import { installKafka, startKafka } from './apache-kafka.ts'
+import { applicationWorkloads } from './applications.ts'
 import { type Cluster, startPeer, startSamsa } from './clusters.ts'
 import { formatComparisons } from './comparison-table.ts'
-import { startJavaClient } from './java-client.ts'
+import { startJavaClient, startJavaProgram } from './java-client.ts'
 import { librdkafka, ownClient } from './load-client.ts'
 import { mixed } from './mixed.ts'
 import { besideProducer, besideReplay } from './neighbours.ts'
+import { newClusters, publish } from './publication.ts'
+import { SavedResults, setupHash } from './saved-results.ts'
 import { cpuSeconds, createTopicOn, quantile, settledCpuSeconds } from './target.ts'
 import { type Amount, type Load, repeat } from './throughput.ts'
 import { overTls, prepareTlsListeners, type TlsListeners } from './tls-listeners.ts'
-import { compare, type Comparison } from './warm-comparison.ts'
+import { compare, newSeries, type Series } from './warm-comparison.ts'
 import { workloads, type WorkloadSettings } from './workloads.ts'
 
 const { values: options } = parseArgs({
@@ -50,7 +58,12 @@ const { values: options } = parseArgs({
     'cpu-prof': { type: 'string' },
     peer: { type: 'string' },
     librdkafka: { type: 'string' },
-    only: { type: 'string', default: Object.keys(workloads).join(',') },
+    only: { type: 'string' },
+    publish: { type: 'boolean', default: false },
+    results: { type: 'string' },
+    baseline: { type: 'string' },
+    'baseline-node': { type: 'string' },
+    'kafka-set': { type: 'string', multiple: true, default: [] },
     'kafka-libs': { type: 'string' },
     'warm-up-minutes': { type: 'string', default: '90' },
     'min-warm-up-seconds': { type: 'string', default: '120' },
@@ -64,12 +77,12 @@ const { values: options } = parseArgs({
     'steady-seconds': { type: 'string', default: '10' },
   },
 })
-const wanted = new Set(options.only.split(','))
 const partitions = Number(options.partitions)
 const nodes = Number(options.nodes)
 const readBytes = Number(options['read-megabytes']) * 1e6
 const allWarmWorkloads: typeof workloads = {
   ...workloads,
+  ...applicationWorkloads,
   'tls-round-trips': overTls(workloads['round-trips']),
   'tls-batches': overTls(workloads['batches']),
   mixed,
@@ -77,7 +90,12 @@ const allWarmWorkloads: typeof workloads = {
   'beside-zstd': (settings) => besideProducer('zstd', settings),
   'beside-replay': besideReplay,
 }
-const coldWorkloads = ['produce', 'read', 'acks1', 'small', 'lz4', 'steady', 'memory', 'kill']
+const coldLoads = ['produce', 'read', 'acks1', 'small', 'lz4', 'steady']
+const coldWorkloads = [...coldLoads, 'memory', 'kill']
+const defaultNames = options.publish
+  ? [...Object.keys(allWarmWorkloads), 'memory', 'kill']
+  : Object.keys({ ...workloads, ...applicationWorkloads })
+const wanted = new Set(options.only?.split(',') ?? defaultNames)
 const client = options.librdkafka === undefined ? ownClient : librdkafka(options.librdkafka)
 
 /** Results of one round, keyed by a label that names the measurement and its unit. */
@@ -182,7 +200,7 @@ async function measure(cluster: Cluster, figures: Figures): Promise<void> {
   if (wanted.has('small')) await measureWriting(cluster, figures, 'produce 100 B', { recordBytes: 100 })
   if (wanted.has('lz4')) await measureWriting(cluster, figures, 'produce, lz4', { codec: 'lz4' })
   if (wanted.has('steady')) await measureSteadyLoad(cluster, figures)
-  if (wanted.has('memory')) {
+  if (wanted.has('memory') && coldLoads.some((name) => wanted.has(name))) {
     figures.set('memory after the load, MB', memoryOf(cluster))
     await sleep(15_000)
     figures.set('memory 15 s later, MB', memoryOf(cluster))
@@ -190,16 +208,10 @@ async function measure(cluster: Cluster, figures: Figures): Promise<void> {
   if (wanted.has('kill') && nodes > 1) await measureKill(cluster, figures)
 }
 
-/** Formats the median, minimum and maximum. Ignores NaN, which marks results missing from an interrupted round. */
-function spread(values: readonly number[], digits: number): string {
-  const known = values.filter((value) => !Number.isNaN(value))
-  if (known.length === 0) return '–'
-  const [median, least, most] = [0.5, 0, 1].map((share) => quantile(known, share).toFixed(digits))
-  return `${median} (${least} to ${most})`
-}
-
 const usesTls = [...wanted].some((name) => name.startsWith('tls-'))
 const tlsListeners = async (): Promise<TlsListeners | undefined> => (usesTls ? prepareTlsListeners(nodes) : undefined)
+
+const configsOf = (pairs: readonly string[]) => Object.fromEntries(pairs.map((one) => one.split(/=(.*)/s).slice(0, 2)))
 
 const ours = async (): Promise<Cluster> =>
   startSamsa({
@@ -207,7 +219,7 @@ const ours = async (): Promise<Cluster> =>
     tls: await tlsListeners(),
     nodes,
     program: options.program,
-    set: Object.fromEntries(options.set.map((one) => one.split(/=(.*)/s).slice(0, 2))) as Record<string, string>,
+    set: configsOf(options.set),
     nodeArgs: options['cpu-prof'] === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${resolve(options['cpu-prof'])}`],
   })
 
@@ -220,22 +232,44 @@ for (const name of wanted) {
   const known = [...Object.keys(allWarmWorkloads), ...coldWorkloads]
   if (!known.includes(name)) fail(`There is no workload "${name}". The workloads are ${known.join(', ')}.`)
 }
-const warmWorkloads = Object.entries(allWarmWorkloads).filter(([name]) => wanted.has(name))
-const storeBefore = options['store-before'] ?? warmWorkloads[0]?.[0]
+let warmWorkloads = Object.entries(allWarmWorkloads).filter(([name]) => wanted.has(name))
+const storeBefore = options['store-before']
 if (storeBefore !== undefined && !warmWorkloads.some(([name]) => name === storeBefore))
   fail(`--store-before must name one of the selected warm workloads, but is "${storeBefore}".`)
 if (usesTls && (options.librdkafka === undefined || !['kafka', 'none', undefined].includes(options.peer)))
   fail('The TLS workloads need --librdkafka, and can only be compared with Kafka.')
 const { peer = warmWorkloads.length > 0 || options['kafka-libs'] !== undefined ? 'kafka' : 'none' } = options
-const kafkaLibs = options['kafka-libs'] ?? (peer === 'kafka' ? await installKafka() : undefined)
+const kafkaLibs =
+  options['kafka-libs'] ??
+  (peer === 'kafka' || warmWorkloads.some(([name]) => name in applicationWorkloads) ? await installKafka() : undefined)
 const starts = [ours]
 if (peer !== 'kafka' && peer !== 'none') starts.push(() => startPeer(peer, nodes))
 else if (peer === 'kafka' && kafkaLibs !== undefined)
-  starts.push(async () => startKafka(kafkaLibs, nodes, {}, await tlsListeners()))
+  starts.push(async () => startKafka(kafkaLibs, nodes, configsOf(options['kafka-set']), await tlsListeners()))
 else if (peer === 'kafka') console.error('Only Samsa is measured. To compare it with Kafka, install a JDK and Maven.')
+const { baseline, 'baseline-node': runtime } = options
+if (baseline !== undefined)
+  starts.push(async () =>
+    startSamsa({
+      name: 'baseline',
+      nodes,
+      program: resolve(baseline, 'bin/samsa.cjs'),
+      runtime,
+      tls: await tlsListeners(),
+    }),
+  )
+if (options.publish && (peer !== 'kafka' || kafkaLibs === undefined || options.only !== undefined))
+  fail('--publish needs Kafka and all workloads.')
+if (kafkaLibs === undefined && warmWorkloads.some(([name]) => name in applicationWorkloads)) {
+  const problem = `The workloads ${Object.keys(applicationWorkloads).join(', ')} need a JDK and Maven.`
+  if (options.only !== undefined) fail(problem)
+  console.error(`${problem} They are skipped.`)
+  warmWorkloads = warmWorkloads.filter(([name]) => !(name in applicationWorkloads))
+}
 
-const results = starts.map((): Figures[] => [])
-const comparisons: Comparison[] = []
+const { only: _only, publish: _publish, 'warm-up-minutes': _minutes, ...setup } = options
+const saved = new SavedResults(options.results, setupHash(Object.entries(setup).sort()))
+const isPending = (name: string): boolean => !(name in saved.comparisons)
 const running = new Set<{ end(): unknown }>()
 
 async function endAll(): Promise<void> {
@@ -244,14 +278,7 @@ async function endAll(): Promise<void> {
 }
 
 function printResults(): void {
-  if (comparisons.length > 0) console.log(formatComparisons(comparisons))
-  const [own = [], others = []] = results
-  for (const what of own[0]?.keys() ?? []) {
-    const valuesOf = (rounds: readonly Figures[]): number[] => rounds.map((figures) => figures.get(what) ?? NaN)
-    const columns = results.map((rounds) => spread(valuesOf(rounds), 1).padEnd(26))
-    const ratios = valuesOf(others).map((value, round) => (own[round]?.get(what) ?? NaN) / value)
-    console.log(what.padEnd(42), ...columns, ...(others.length === 0 ? [] : [`ratio ${spread(ratios, 2)}`]))
-  }
+  console.log(formatComparisons(Object.values(saved.comparisons)))
 }
 
 /** Starts the Java client, and warms it up on a temporary node so that it is equally fast for both clusters. */
@@ -283,6 +310,8 @@ async function compareWarmClusters(): Promise<void> {
   const basic = { client, bulkClient: client, partitions, seconds: usual.seconds, recordsPerSecond, readBytes }
   const usesJava = kafkaLibs !== undefined && (wanted.has('large-batches') || wanted.has('read-back'))
   const settings = usesJava ? await withJavaClient(kafkaLibs, basic) : basic
+  if (warmWorkloads.some(([name]) => name in applicationWorkloads))
+    running.add((settings.javaApplications = await startJavaProgram(kafkaLibs, 'JavaApplications.java')))
   const clusters: Cluster[] = []
   for (const start of starts) {
     const cluster = await start()
@@ -293,8 +322,9 @@ async function compareWarmClusters(): Promise<void> {
   await settledCpuSeconds(clusters.flatMap(({ pids }) => pids))
   let secondsLeft = 60 * Number(options['warm-up-minutes'])
   for (const [index, [name, create]] of warmWorkloads.entries()) {
-    if (name === storeBefore)
+    if (name === (storeBefore ?? warmWorkloads[0][0]))
       for (const cluster of clusters) await storeHistory(cluster, Number(options['stored-gigabytes']))
+    if (!isPending(name)) continue
     // An early workload may use more than an equal share, because it also warms up code that the later ones need.
     const warmUpSeconds = secondsLeft * Math.min(1, 2.5 / (warmWorkloads.length - index))
     const comparison = await compare(create(settings), clusters, {
@@ -302,18 +332,18 @@ async function compareWarmClusters(): Promise<void> {
       warmUpSeconds,
       minWarmUpSeconds: Number(options['min-warm-up-seconds']),
     })
-    comparisons.push(comparison)
+    saved.add(name, comparison)
     for (const series of comparison.series) secondsLeft -= series.warmUpSeconds
   }
   await endAll()
 }
 
 async function compareNewClusters(): Promise<void> {
+  const series: Series[] = []
   for (let round = 0; round < Number(options.rounds); round++) {
     // Alternate which cluster runs first.
     for (const [which, start] of round % 2 === 0 ? [...starts.entries()] : [...starts.entries()].reverse()) {
       const figures: Figures = new Map()
-      results[which]?.push(figures)
       const begun = performance.now()
       const cluster = await start()
       running.add(cluster)
@@ -321,8 +351,11 @@ async function compareNewClusters(): Promise<void> {
       figures.set('start, CPU s', cpuSeconds(cluster.pids))
       await measure(cluster, figures)
       await endAll()
+      series[which] ??= newSeries(cluster.name)
+      series[which].warm.push({ results: Object.fromEntries(figures) })
     }
   }
+  saved.add(newClusters, { title: 'new cluster', series })
 }
 
 process.once('SIGINT', () => {
@@ -330,8 +363,9 @@ process.once('SIGINT', () => {
   void endAll().finally(() => process.exit(130))
 })
 try {
-  if (warmWorkloads.length > 0) await compareWarmClusters()
-  if (coldWorkloads.some((name) => wanted.has(name))) await compareNewClusters()
+  if (warmWorkloads.some(([name]) => isPending(name))) await compareWarmClusters()
+  if (coldWorkloads.some((name) => wanted.has(name)) && isPending(newClusters)) await compareNewClusters()
+  if (options.publish) publish(saved.comparisons)
 } finally {
   printResults()
   await endAll()

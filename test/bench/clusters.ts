@@ -24,15 +24,18 @@ export interface Build {
   readonly set?: Readonly<Record<string, string>>
   /** Arguments to Node.js itself. */
   readonly nodeArgs?: readonly string[]
+  /** The executable of Node.js, if it is not the running one. */
+  readonly runtime?: string
   readonly tls?: TlsListeners | undefined
 }
 
 /** Starts nodes as `samsa up` does. */
-export async function startSamsa({ name, nodes, program, set, nodeArgs, tls }: Build): Promise<Cluster> {
+export async function startSamsa({ name, nodes, program, set, nodeArgs, runtime, tls }: Build): Promise<Cluster> {
   Object.assign(process.env, nodeAllocatorSettings)
   const cluster = await startCluster({
     roles: Array.from({ length: nodes }, () => 'broker,controller'),
     program: resolve(program),
+    runtime,
     set: { ...tls?.nodeConfigs, ...set },
     ...(tls === undefined ? {} : { listenerOf: tls.listenerOf }),
     ...(nodeArgs === undefined ? {} : { nodeArgs }),

@@ -1,31 +1,37 @@
 /** Formats the results of a comparison of warm clusters as Markdown. */
 import { median, quantile } from './target.ts'
 import { type Comparison, hasConverged, type Series } from './warm-comparison.ts'
-import type { Trial } from './workloads.ts'
 
-const format = (value: number): string =>
+export const format = (value: number): string =>
   Number.isFinite(value) ? value.toLocaleString('en-US', { maximumSignificantDigits: value < 1 ? 2 : 3 }) : '–'
 
-function medianAndRange(values: readonly number[]): string {
+export function medianAndRange(values: readonly number[]): string {
   return `${format(median(values))} (${format(quantile(values, 0))}–${format(quantile(values, 1))})`
 }
 
 /** Formats a table whose first `textColumns` columns are aligned left, and whose other columns are aligned right. */
-function table(header: readonly string[], textColumns: number, rows: readonly (readonly string[])[]): string {
+export function table(header: readonly string[], textColumns: number, rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`
   const alignment = `|${header.map((_, column) => (column < textColumns ? '---' : '---:')).join('|')}|`
   return [line(header), alignment, ...rows.map(line)].join('\n')
 }
 
+export const valuesOf = ({ warm }: Series, what: string): number[] => warm.map(({ results }) => results[what] ?? NaN)
+
+/** Returns the ratio of each round, because the machine's speed varies between rounds. */
+export function ratiosOf(own: Series, other: Series, what: string): number[] {
+  return valuesOf(own, what).map((value, round) => value / valuesOf(other, what)[round])
+}
+
 function resultRows({ title, series }: Comparison): readonly (readonly string[])[] {
-  return Object.keys(series[0]?.warmUp[0]?.results ?? {}).map((what, row) => {
-    const valueOf = (trial: Trial | undefined): number => trial?.results[what] ?? NaN
-    const warm = series.map((one) => one.warm.map(valueOf))
-    const [own = [], other] = warm
-    const ratios = other === undefined ? [] : [own.map((value, round) => value / (other[round] ?? NaN))]
-    const cold = series.map(({ warmUp }) => format(valueOf(warmUp[0])))
-    return [row === 0 ? title : '', what, ...cold, ...[...warm, ...ratios].map(medianAndRange)]
-  })
+  const [own, ...others] = series
+  return Object.keys(own.warm[0]?.results ?? {}).map((what, row) => [
+    row === 0 ? title : '',
+    what,
+    ...series.map(({ warmUp }) => format(warmUp[0]?.results[what] ?? NaN)),
+    ...series.map((one) => medianAndRange(valuesOf(one, what))),
+    ...others.map((other) => medianAndRange(ratiosOf(own, other, what))),
+  ])
 }
 
 function describeWarmUp({ warmUp, warmUpSeconds, slowDisks, failedRuns }: Series): string {
@@ -40,13 +46,15 @@ function describeWarmUp({ warmUp, warmUpSeconds, slowDisks, failedRuns }: Series
 
 /** Returns a table of the results, a table of the warm-ups, and the CPU usage of each cluster while it was idle. */
 export function formatComparisons(comparisons: readonly Comparison[]): string {
-  const names = comparisons[0]?.series.map(({ target }) => target.name) ?? []
-  const columns = ['cold', 'warm'].flatMap((state) => names.map((name) => `${name}, ${state}`))
-  const ratioColumn = names.length > 1 ? [`${names.join(' / ')}, warm`] : []
-  const warmUps = comparisons.map(({ title, series }) => [title, ...series.map(describeWarmUp)])
-  const idleLoads = names.toReversed().map((idleName, index) => {
+  const names = comparisons[0]?.series.map(({ name }) => name) ?? []
+  const columns = ['first run', 'rounds'].flatMap((state) => names.map((name) => `${name}, ${state}`))
+  const ratioColumn = names.slice(1).map((name) => `${names[0]} / ${name}`)
+  const warmUps = comparisons
+    .filter(({ series }) => series[0].warmUp.length > 0)
+    .map(({ title, series }) => [title, ...series.map(describeWarmUp)])
+  const idleLoads = names.map((name, index) => {
     const percent = format(100 * median(comparisons.flatMap(({ series }) => series[index]?.idleLoad ?? [])))
-    return `While ${names[index]} was measured, the idle ${idleName} cluster used ${percent} % of a core (median).`
+    return `While ${name} was measured, the idle clusters used ${percent} % of a core (median).`
   })
   return [
     table(['workload', 'result', ...columns, ...ratioColumn], 2, comparisons.flatMap(resultRows)),

@@ -41,13 +41,19 @@ export function connectTo(address: string): Promise<Wire> {
  * responds. The name must be new, because TOPIC_ALREADY_EXISTS is taken to mean that a broker's earlier attempt
  * succeeded.
  */
-export async function createTopicOn(target: Target, name: string, partitions: number): Promise<readonly Leader[]> {
+export async function createTopicOn(
+  target: Target,
+  name: string,
+  partitions: number,
+  set: Readonly<Record<string, string>> = {},
+): Promise<readonly Leader[]> {
   const [first] = target.addresses
   if (first === undefined) throw new Error(`${target.name} has no address`)
   const replicationFactor = Math.min(3, target.addresses.length)
+  const configs = Object.entries(set).map(([key, value]) => ({ name: key, value }))
   const wire = await connectTo(first)
   const { topics } = await wire.request(createTopics, 7, {
-    topics: [{ name, numPartitions: partitions, replicationFactor, assignments: [], configs: [] }],
+    topics: [{ name, numPartitions: partitions, replicationFactor, assignments: [], configs }],
     timeoutMs: 10_000,
     validateOnly: false,
   })

@@ -15,7 +15,8 @@ export interface Run extends Trial {
 
 /** The results of one cluster on one workload. */
 export interface Series {
-  readonly target: Target
+  /** The name of the cluster. */
+  readonly name: string
   /** The runs of the warm-up. The first one is the cold result. */
   readonly warmUp: Run[]
   readonly warm: Run[]
@@ -26,6 +27,10 @@ export interface Series {
   readonly idleLoad: number[]
   /** For each node after each warm run, whether it avoided synchronous writes because its disk had been slow. */
   readonly slowDisks: boolean[]
+}
+
+export function newSeries(name: string): Series {
+  return { name, warmUp: [], warm: [], warmUpSeconds: 0, failedRuns: 0, idleLoad: [], slowDisks: [] }
 }
 
 export interface Comparison {
@@ -41,6 +46,12 @@ export interface Schedule {
    * The minimum warm-up time of each cluster. With a JIT compiler, results can plateau for a while and then improve.
    */
   readonly minWarmUpSeconds: number
+}
+
+interface Entry {
+  readonly target: Target
+  readonly series: Series
+  readonly prepared: PreparedWorkload
 }
 
 const maxAttempts = 3
@@ -68,14 +79,14 @@ export function hasConverged(trials: readonly Run[]): boolean {
 const secondsSince = (begun: number): number => (performance.now() - begun) / 1000
 
 /** Repeats a run that fails, so that one failover does not end a long benchmark. The results count such runs. */
-async function runWithRetries(prepared: PreparedWorkload, series: Series, label: string): Promise<Run> {
+async function runWithRetries({ prepared, series, target }: Entry, label: string): Promise<Run> {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await runOnce(prepared, series.target, label)
+      return await runOnce(prepared, target, label)
     } catch (error) {
       if (attempt === maxAttempts) throw error
       series.failedRuns++
-      console.error(`  ${series.target.name}, ${label}: repeating the run, which failed: ${String(error)}`)
+      console.error(`  ${target.name}, ${label}: repeating the run, which failed: ${String(error)}`)
     }
   }
 }
@@ -103,17 +114,17 @@ export async function compare(
   { rounds, warmUpSeconds, minWarmUpSeconds }: Schedule,
 ): Promise<Comparison> {
   console.error(workload.title)
-  const entries: { readonly series: Series; readonly prepared: PreparedWorkload }[] = []
+  const entries: Entry[] = []
   for (const target of targets) {
-    const series = { target, warmUp: [], warm: [], warmUpSeconds: 0, failedRuns: 0, idleLoad: [], slowDisks: [] }
-    entries.push({ series, prepared: await workload.prepare(target) })
+    entries.push({ target, series: newSeries(target.name), prepared: await workload.prepare(target) })
   }
   const warmUpBegun = performance.now()
   let improving = entries
   do {
-    for (const { series, prepared } of improving) {
+    for (const entry of improving) {
+      const { series } = entry
       const begun = performance.now()
-      series.warmUp.push(await runWithRetries(prepared, series, `warm-up ${series.warmUp.length + 1}`))
+      series.warmUp.push(await runWithRetries(entry, `warm-up ${series.warmUp.length + 1}`))
       series.warmUpSeconds += secondsSince(begun)
     }
     improving = improving.filter(
@@ -121,13 +132,14 @@ export async function compare(
     )
   } while (improving.length > 0 && secondsSince(warmUpBegun) < warmUpSeconds)
   for (let round = 0; round < rounds; round++) {
-    for (const { series, prepared } of round % 2 === 0 ? entries : entries.toReversed()) {
-      const idlePids = targets.filter((target) => target !== series.target).flatMap(({ pids }) => pids)
+    for (const entry of round % 2 === 0 ? entries : entries.toReversed()) {
+      const { series, target } = entry
+      const idlePids = targets.filter((other) => other !== target).flatMap(({ pids }) => pids)
       const [begun, idleBefore] = [performance.now(), cpuSeconds(idlePids)]
-      series.warm.push(await runWithRetries(prepared, series, `round ${round + 1}`))
+      series.warm.push(await runWithRetries(entry, `round ${round + 1}`))
       series.idleLoad.push((cpuSeconds(idlePids) - idleBefore) / secondsSince(begun))
-      if (series.target.name === 'Samsa' && series.target.clientSettings === undefined)
-        series.slowDisks.push(...(await Promise.all(series.target.addresses.map(isDiskSlow))))
+      if (target.name === 'Samsa' && target.clientSettings === undefined)
+        series.slowDisks.push(...(await Promise.all(target.addresses.map(isDiskSlow))))
     }
   }
   for (const { prepared } of entries) await prepared.end?.()

@@ -1,5 +1,6 @@
 /** The workloads on which warm clusters are compared. Every write uses `acks=all`. */
 import type { CodecName } from '../../lib/protocol/records/codecs.ts'
+import type { JavaProgram } from './java-client.ts'
 import { eventBatch } from './json-events.ts'
 import type { Latencies, SteadyLoad } from './latency.ts'
 import type { BulkClient, LoadClient } from './load-client.ts'
@@ -30,6 +31,7 @@ export interface WorkloadSettings {
   readonly client: LoadClient
   /** The client for large batches and for reading. */
   readonly bulkClient: BulkClient
+  readonly javaApplications?: JavaProgram
   readonly partitions: number
   /** Duration of one run. */
   readonly seconds: number
@@ -40,6 +42,7 @@ export interface WorkloadSettings {
 
 const recordBytes = 1000
 let topicCount = 0
+export const newTopicName = (): string => `benchmark-${++topicCount}`
 
 /** Runs `work` on a new topic, and deletes the topic afterwards so that a long warm-up does not fill the disk. */
 export async function withTopic<T>(
@@ -47,14 +50,14 @@ export async function withTopic<T>(
   partitions: number,
   work: (topic: string, leaders: readonly Leader[]) => Promise<T>,
 ): Promise<T> {
-  const topic = `benchmark-${++topicCount}`
+  const topic = newTopicName()
   const result = await work(topic, await createTopicOn(target, topic, partitions))
   await deleteTopicOn(target, topic)
   return result
 }
 
 /** Returns the result of `work`, and the CPU seconds that the nodes use until they are idle again. */
-async function withCpu<T>({ pids }: Target, work: () => Promise<T>): Promise<readonly [T, number]> {
+export async function withCpu<T>({ pids }: Target, work: () => Promise<T>): Promise<readonly [T, number]> {
   const before = await settledCpuSeconds(pids, 200)
   const result = await work()
   return [result, (await settledCpuSeconds(pids, 200)) - before]
@@ -125,7 +128,7 @@ function manyPartitions({ seconds }: WorkloadSettings): Workload {
   return {
     title: '999 active partitions, 5 events per batch',
     async prepare(target) {
-      const load = { topic: `benchmark-${++topicCount}`, acks: -1, seconds, connections: 1, perRequest: 30 }
+      const load = { topic: newTopicName(), acks: -1, seconds, connections: 1, perRequest: 30 }
       const leaders = await createTopicOn(target, load.topic, 999)
       const { batch, valueBytes } = await eventBatch(5, 'none')
       return {
@@ -140,7 +143,7 @@ function readBack({ bulkClient, partitions, seconds, readBytes }: WorkloadSettin
   return {
     title: `reading 512 KB batches (${bulkClient.name})`,
     async prepare(target) {
-      const topic = `benchmark-${++topicCount}`
+      const topic = newTopicName()
       const leaders = await createTopicOn(target, topic, partitions)
       const write = (): Promise<Amount> => bulkClient.write(target, bulkLoad(topic, 512 * 1024, 1), leaders)
       const written = await repeat(write, ({ bytes }) => bytes >= readBytes)

@@ -27,6 +27,8 @@ export interface ClusterOptions {
   readonly listenerOf?: (id: number) => string
   /** Arguments to Node.js itself, such as --cpu-prof. */
   readonly nodeArgs?: readonly string[]
+  /** The executable of Node.js. */
+  readonly runtime?: string
   /** An alternative executable that accepts the same arguments. */
   readonly program?: string
 }
@@ -43,6 +45,7 @@ export class ClusterNode {
   readonly folder: string
   readonly clientListeners: readonly string[]
   readonly #config: string
+  readonly #runtime: string
   readonly #nodeArgs: readonly string[]
   readonly #program: string
   #voters: string | undefined
@@ -63,6 +66,7 @@ export class ClusterNode {
     this.folder = folder
     const listeners = [`PLAINTEXT://127.0.0.1:${this.port}`, ...(options.listenerOf ? [options.listenerOf(id)] : [])]
     this.clientListeners = roles.includes('broker') ? listeners : []
+    this.#runtime = options.runtime ?? process.execPath
     this.#nodeArgs = options.nodeArgs ?? []
     this.#program = options.program ?? program
     this.#config = join(folder, `node-${id}.properties`)
@@ -107,7 +111,7 @@ export class ClusterNode {
     const voters = this.#voters === undefined ? [] : ['--initial-voters', this.#voters]
     this.#voters = undefined
     const args = [...nodeFlags, ...this.#nodeArgs, this.#program, 'node', 'start', '--config', this.#config, ...voters]
-    this.#child = await startChild(process.execPath, args, { env: { ...process.env, NO_COLOR: '1' } })
+    this.#child = await startChild(this.#runtime, args, { env: { ...process.env, NO_COLOR: '1' } })
   }
 
   async ready(limitMs?: number): Promise<void> {
