@@ -119,7 +119,7 @@ export class Cluster {
   /** Every address that a broker has advertised. Bootstrap addresses are not necessarily among them. */
   readonly #advertised = new Set<string>()
 
-  /** With `source`, this client gets its metadata through that one, so that a crowd of readers shares its lookups. */
+  /** With `source`, this client gets its metadata through that one, so that many readers share their lookups. */
   constructor(
     options: Partial<ClusterOptions> & Pick<ClusterOptions, 'bootstrap'>,
     deps: ClientDeps,

@@ -164,7 +164,7 @@ export class Turns {
 
   /**
    * Limits the next turn to one step. Node.js accepts only one connection for each listener in a turn, so with full
-   * turns, a crowd of new clients would time out in the backlog, and then connect again.
+   * turns, many new clients would time out in the backlog, and then connect again.
    */
   acceptedConnection(): void {
     if (this.#isScheduled) this.#urgentMs = this.#budgetMs

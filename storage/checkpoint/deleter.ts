@@ -25,7 +25,7 @@ const deletionsPerCommit = 512
 /** The maximum number of logs that share their scans. */
 const logsPerScan = 64
 
-/** Groups logs with consecutive numbers, such as those of one topic, whose records are adjacent in every table. */
+/** Groups logs with consecutive numbers, such as a topic's logs, whose records are adjacent in every table. */
 function consecutiveRuns(logs: Iterable<LogNumber>): readonly (readonly [LogNumber, ...LogNumber[]])[] {
   const runs: [LogNumber, ...LogNumber[]][] = []
   for (const log of [...logs].sort((a, b) => a - b)) {

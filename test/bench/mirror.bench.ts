@@ -112,7 +112,7 @@ async function startMirrorMaker(alias: string, topic: string) {
   ]
   const file = join(folder, 'mirror-maker.properties')
   await writeFile(file, lines.join('\n'))
-  // The heap sizes are those of connect-mirror-maker.sh.
+  // The heap sizes are the defaults of connect-mirror-maker.sh.
   return startChild('java', [
     '-Xms256m',
     '-Xmx2g',

@@ -32,7 +32,7 @@ export async function fromCommand({ run }: Site, command: string): Promise<Readi
   return readingOf(JSON.parse(stdout).health)
 }
 
-/** Also requires the log of every node, whether or not the node is running. */
+/** Requires the log of every node, whether or not the node is running. */
 export async function fromBundle({ must, dir }: Site): Promise<Reading> {
   const path = join(dir, '..', 'bundle.zip')
   await rm(path, { force: true })

@@ -13,7 +13,7 @@ export function awaitsLossyElection({ leader, isr, elr, lastKnownElr }: Partitio
   return leader === -1 && isr.length + elr.length === 0 && lastKnownElr.length > 0
 }
 
-/** Whether records that existed in a leader epoch may have been lost, so that their offsets may be used again. */
+/** Whether records that existed in a leader epoch may have been lost, so that their offsets may be reused. */
 export function mayHaveLostSince(partition: PartitionImage | undefined, epoch: LeaderEpoch): boolean {
   return partition !== undefined && ((partition.lossEpoch ?? -1) > epoch || awaitsLossyElection(partition))
 }

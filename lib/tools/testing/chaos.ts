@@ -61,7 +61,7 @@ export function rejectIfUnsupported(word: string): void {
     )
 }
 
-/** Injects a fault into those of its nodes that are running. */
+/** Injects a fault into its running nodes. */
 export function inject({ running }: TestNodes, injection: Injection): void {
   const add = (id: NodeId, fault: Fault): void => running.get(id)?.faults?.inject([fault])
   if (injection.scope === 'node') return add(injection.node, injection.fault)

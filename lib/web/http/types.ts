@@ -43,7 +43,7 @@ export interface AuthenticatedUser {
 /** Dependencies of the HTTP server. */
 export interface HttpDeps extends ClientDeps {
   readonly logger: Logger
-  /** The memory for request bodies and records. By default, the server has a pool of its own. */
+  /** The memory for request bodies and records. By default, the server has a dedicated pool. */
   readonly memory?: MemoryPool | undefined
   /** The node's scheduler, within whose budget records are formatted. */
   readonly turns?: Turns | undefined

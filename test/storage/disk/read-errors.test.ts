@@ -19,7 +19,7 @@ for (const folder of ['journal', 'segments'])
     let failures = Infinity
     replaceBuiltins(t, fs, ({ readv }) => ({
       readv: (descriptor, parts, position, done) =>
-        failures-- > 0 ? setImmediate(done, systemError('EIO')) : readv(descriptor, parts, position, done),
+        failures-- > 0 ? setImmediate(() => done(systemError('EIO'))) : readv(descriptor, parts, position, done),
     }))
     await assertRejects(t, readAll(log), { kind: 'corrupt' })
     assertMatch(t, store.layout().unreadableFile, new RegExp(folder))

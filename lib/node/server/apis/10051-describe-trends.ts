@@ -29,7 +29,7 @@ export function describeTrendsApi(services: Services): ApiHandler {
         inMaintenance: nodesInMaintenance(services.quorum.image),
         lossCount: losses.length,
         lossAgeMs: losses.reduce((least, { ageMs }) => Math.min(least, ageMs), losses[0]?.ageMs ?? 0),
-        // The many partitions of internal topics would hide those of the user.
+        // The many partitions of internal topics would hide the user's partitions.
         lossPartitions: losses
           .filter(({ topic }) => visible.has(topic))
           .sort((a, b) => Number(a.topic.startsWith('_')) - Number(b.topic.startsWith('_')))

@@ -1,4 +1,4 @@
-/** Tells the user of `samsa up` if the cluster may have lost records, as after a power loss. */
+/** Warns the user of `samsa up` if the cluster may have lost records, as after a power loss. */
 import { KafkaError } from '../../../client/errors.ts'
 import { trendOf } from '../../../client/health/broker-probe.ts'
 import { lossWarning } from '../../../common/health/warnings.ts'

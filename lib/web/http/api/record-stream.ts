@@ -162,7 +162,7 @@ async function streamRecords(
             ended,
             client,
           )
-    // This is a function so that its texts can be collected while the stream waits.
+    // This is a function so that its strings can be collected while the stream waits.
     const deliver = async (chunk: RecordChunk): Promise<void> => {
       const idAt = positionsAround(whole.topicId, positions, chunk.partition)
       let found = 0

@@ -27,7 +27,7 @@ export function metricsRoutes(
   const routes = new Hono()
   routes.get('/metrics', async (context) => {
     const scrapeSeconds = Number(context.req.header('X-Prometheus-Scrape-Timeout-Seconds'))
-    // `samsa http` has no metrics of its own that the wait could delay.
+    // `samsa http` has no node metrics that the wait could delay.
     const limitMs =
       node === undefined
         ? Infinity
