@@ -1,5 +1,5 @@
 /** Source edits that adapt an earlier release to the simulation. The current code receives its limits as parameters. */
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import type { Edit } from '../support/mutation.ts'
 import { quorumTimes } from './pace.ts'
@@ -38,8 +38,10 @@ export function earlierRelease(folder: string): readonly Edit[] {
     import { startNode as startEarlier } from ${JSON.stringify(pathOf('start/start.ts'))}
     import { loadCodecs as loadEarlier } from ${JSON.stringify(pathOf('protocol/records/codecs.ts'))}
     export const earlier = { resolveConfig: resolveEarlier, startNode: startEarlier, loadCodecs: loadEarlier }`
+  const types = resolve(folder, 'lib/node/start/types.ts')
+  const takesLimits = existsSync(types) && readFileSync(types, 'utf8').includes('interface NodeLimits')
   return [
-    ...ofEarlierNodes.map(([file, find, replace]) => ({ file: pathOf(file), find, replace })),
+    ...(takesLimits ? [] : ofEarlierNodes).map(([file, find, replace]) => ({ file: pathOf(file), find, replace })),
     {
       file: 'test/cluster-simulation/releases.ts',
       find: 'export const earlier: Release | undefined = undefined',
