@@ -122,7 +122,6 @@ export function partitionRecords(
       lastKnownElr: [],
       addingReplicas: [],
       removingReplicas: [],
-      lossEpoch: undefined,
     }
   })
 }

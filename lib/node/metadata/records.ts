@@ -180,8 +180,6 @@ const recordTypes = {
       /** Replicas that the current reassignment adds and removes (KIP-455); both are in `replicas`. */
       addingReplicas: [10, nodeIds],
       removingReplicas: [11, nodeIds],
-      /** See `PartitionImage.lossEpoch`. It is set only in snapshots, and earlier releases ignore it. */
-      lossEpoch: [12, optional(leaderEpoch)],
     }),
   ],
   /**

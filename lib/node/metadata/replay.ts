@@ -19,7 +19,7 @@ import type { ConfigRecord, MetadataRecord, PartitionChangeRecord, PartitionReco
 import { SecurityDraft } from './security-image.ts'
 import { SuccessorsDraft } from './successors.ts'
 import { complete, forEachStep, type Steps } from '../../common/steps.ts'
-import { isLossyElection } from './record-loss.ts'
+import { isLossyElection, type LossMark, lossMarkOf } from './record-loss.ts'
 
 /** The new image, and what has changed in it. */
 export interface ReplayResult {
@@ -142,8 +142,10 @@ class Draft {
         return this.#addPartition(record)
       case 'partitionChange':
         return this.#changePartition(record)
-      case 'config':
-        return this.#setConfig(record)
+      case 'config': {
+        const mark = lossMarkOf(record)
+        return mark === undefined ? this.#setConfig(record) : this.#markLoss(mark)
+      }
       case 'producerIds':
         assert(
           record.nextProducerId >= this.#nextProducerId,
@@ -255,14 +257,21 @@ class Draft {
     return copy
   }
 
-  #addPartition({ type: _, topicId, lossEpoch, ...partition }: PartitionRecord): void {
+  #addPartition({ type: _, topicId, ...partition }: PartitionRecord): void {
     const partitions = this.#partitionsDraft(topicId)
     assert(
       partition.partition === partitions.length,
       `partition ${partition.partition} of topic ${topicId} is out of order`,
     )
-    partitions.push(lossEpoch === undefined ? partition : { ...partition, lossEpoch })
+    partitions.push(partition)
     this.#successors.add(partition.replicas)
+  }
+
+  #markLoss({ topicId, partition, lossEpoch }: LossMark): void {
+    const partitions = this.#partitionsDraft(topicId)
+    const before = partitions[partition]
+    assert(before !== undefined, `topic ${topicId} has no partition ${partition}`)
+    partitions[partition] = { ...before, lossEpoch }
   }
 
   #changePartition(record: PartitionChangeRecord): void {

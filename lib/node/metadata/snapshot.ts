@@ -2,6 +2,7 @@
 import type { NodeId } from '../../common/ids.ts'
 import { emptyImage, type MetadataImage, type PartitionImage } from './image.ts'
 import type { ConfigResourceType, MetadataRecord } from './records.ts'
+import { lossMarkRecord } from './record-loss.ts'
 import { securityRecords } from './security-image.ts'
 import type { Steps } from '../../common/steps.ts'
 
@@ -14,8 +15,10 @@ export function* snapshotRecords(image: MetadataImage): Generator<MetadataRecord
   for (const broker of image.brokers.values()) yield { type: 'registerBroker', ...broker }
   for (const { topicId, name, partitions } of image.topicsById.values()) {
     yield { type: 'topic', topicId, name }
-    for (const partition of partitions)
-      yield { type: 'partition', topicId, ...partition, lossEpoch: partition.lossEpoch }
+    for (const { lossEpoch, ...state } of partitions) {
+      yield { type: 'partition', topicId, ...state }
+      if (lossEpoch !== undefined) yield lossMarkRecord(name, { topicId, partition: state.partition, lossEpoch })
+    }
   }
   for (const [key, values] of image.configs) {
     const slash = key.indexOf('/')

@@ -27,5 +27,5 @@ export function brokerRecord(brokerId: number, fields: object = {}): MetadataRec
 /** Returns the record of a partition whose replicas are all in sync, and whose first replica leads. */
 export function partitionRecord(topicId: string, partition: number, replicas: number[], leaderEpoch: number) {
   const state = { ...settledPartition, replicas, isr: replicas, leader: replicas[0], leaderEpoch, partitionEpoch: 0 }
-  return { ...state, type: 'partition', topicId, partition, lossEpoch: undefined } as const
+  return { ...state, type: 'partition', topicId, partition } as const
 }

@@ -20,7 +20,6 @@ export function leaderlessPartition(
     lastKnownElr: [],
     addingReplicas: [],
     removingReplicas: [],
-    lossEpoch: undefined,
   }
 }
 
@@ -80,7 +79,6 @@ export function randomGroup(image: MetadataImage, random: Seeded): MetadataRecor
       const leaderEpoch: LeaderEpoch = Number(image.endOffset)
       const partitions = Array.from({ length: 1 + random.below(4) }, (_, partition): MetadataRecord => ({
         ...settledPartition,
-        lossEpoch: undefined,
         type: 'partition',
         topicId,
         partition,

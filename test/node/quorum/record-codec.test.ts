@@ -93,7 +93,6 @@ const examples: readonly MetadataRecord[] = [
     lastKnownElr: [3],
     addingReplicas: [3, 1],
     removingReplicas: [2],
-    lossEpoch: 6,
   },
   leaderlessPartition({ topicId: 'x', partition: 5, replicas: [1], isr: [1] }),
   { ...noChange, topicId: 'x', partition: 0 },

@@ -94,7 +94,7 @@ t.test('"up" replaces the credentials that a power loss has left empty, and keep
       assertMatch(t, await run(two, 'topic', 'list', ...login), { code: 0, stdout: /kept/ })
     t.equal((await readFile(file('app.properties'), 'utf8')) !== before, names.includes('app.properties'))
     t.strictSame(await readdir(file('')), all)
-    t.notMatch(await readFile(file('../node-1.properties'), 'utf8'), /jaas/)
+    t.equal((await readFile(file('../node-1.properties'), 'utf8')).includes('jaas'), false)
   }
 })
 
