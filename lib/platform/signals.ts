@@ -48,3 +48,8 @@ export function exitWithSignal(name: NodeJS.Signals): void {
   process.removeAllListeners(name)
   process.kill(process.pid, name)
 }
+
+/** Whether a signal means that a memory-mapped file could not be read. */
+export function isMappedReadError(signal: NodeJS.Signals | null | undefined): boolean {
+  return signal === 'SIGBUS'
+}

@@ -193,7 +193,6 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
     replicas.storeOpened()
     shared.flushes.resume()
   })
-  logs.onUnreadable((topicPartition, error) => replicas.get(topicPartition)?.report(error, 'could not read a batch'))
   const participation: Participation = deps.participation ?? { join: (...request) => transactions.join(...request) }
   const { verifiesTransactions: verifies = () => true } = options
   const joins = new TransactionJoins({ replicas, clock, participation, verifies })
@@ -268,7 +267,7 @@ function localReplicas(
   deps: PartitionDeps,
 ): LocalReplicas {
   const options = { nodeId, ownBrokerEpoch, logs, turns, logger, configOf, rackAware, deps }
-  return new LocalReplicas(
+  const replicas = new LocalReplicas(
     {
       ...options,
       provenRemoved: (strays, scope) =>
@@ -276,6 +275,8 @@ function localReplicas(
     },
     quorum.image,
   )
+  deps.logs.onUnreadable((log, error) => replicas.get(log)?.report(error, 'could not read a batch'))
+  return replicas
 }
 
 function repairQueries(

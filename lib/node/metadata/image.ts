@@ -16,7 +16,7 @@ export interface BrokerImage extends Omit<RegisterBrokerRecord, 'type' | 'broker
 }
 
 /** A partition. */
-export interface PartitionImage extends Omit<PartitionRecord, 'type' | 'topicId' | 'lossEpoch'> {
+export interface PartitionImage extends Omit<PartitionRecord, 'type' | 'topicId'> {
   /** The leader epoch of the last election that may have lost acknowledged records, if there was one. */
   readonly lossEpoch?: LeaderEpoch | undefined
 }

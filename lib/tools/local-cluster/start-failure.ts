@@ -1,6 +1,7 @@
 /** Explains why a node has exited during startup, from its exit status and its log file. */
 import type { ChildProcess } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
+import { isMappedReadError } from '../../platform/signals.ts'
 import { logPath } from './cluster-files.ts'
 import { exit, Failure } from '../common/failure.ts'
 import { type NodeRef, waitForExit, waitUntil } from './processes.ts'
@@ -48,7 +49,7 @@ export async function startFailure(node: NodeRef): Promise<Failure | undefined> 
     const last = thrown === undefined ? lines.slice(-5) : [thrown]
     const place = lines.length === 0 ? `It wrote nothing to its log, ${path}.` : `Its log is ${path}.`
     return new Failure(exit.failed, `node ${node.id} crashed during startup${statusOf(start?.child)}.`, {
-      advice: [...last, ...(start?.child.signalCode === 'SIGBUS' ? [badSectorAdvice] : []), place].join('\n'),
+      advice: [...last, ...(isMappedReadError(start?.child.signalCode) ? [badSectorAdvice] : []), place].join('\n'),
     })
   }
   const message = lines.slice(index)
