@@ -3,13 +3,7 @@ import { resolve } from 'node:path'
 import { startChild } from '../support/children.ts'
 import { until } from '../support/waiting.ts'
 import { classPath } from './apache-kafka.ts'
-import { type BulkClient, partitionsOf } from './load-client.ts'
-
-/** A Java program that prints one line of JSON for each line of its input. */
-export interface JavaProgram {
-  run(...job: readonly (string | number)[]): Promise<Record<string, number>>
-  end(): void
-}
+import { type BulkClient, type JavaProgram, partitionsOf } from './load-client.ts'
 
 /** Starts a program of this folder, which needs a JDK. The caller must call `end`. */
 export async function startJavaProgram(libs: string, file: string): Promise<JavaProgram> {

@@ -28,6 +28,12 @@ export interface LoadClient extends BulkClient {
   writeSteadily(target: Target, load: SteadyLoad, leaders: readonly Leader[]): Promise<Latencies>
 }
 
+/** A Java program that prints one line of JSON for each line of its input. */
+export interface JavaProgram {
+  run(...job: readonly (string | number)[]): Promise<Record<string, number>>
+  end(): void
+}
+
 /** The benchmark's minimal client. It uses little CPU time, because it only sends and receives bytes. */
 export const ownClient: LoadClient = {
   name: 'minimal client',

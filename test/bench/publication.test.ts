@@ -5,6 +5,7 @@ import t from 'tap'
 import { temporaryDirectory } from '../storage/stores.ts'
 import { replaceSection, sectionsOf } from './publication.ts'
 import { SavedResults } from './saved-results.ts'
+import { assertThrows } from '../support/assertions.ts'
 
 const series = (name: string, rates: number[], compilerShare: number) => ({
   name,
@@ -18,7 +19,7 @@ t.test('results resume only with the same setup', async (t) => {
   const path = join(temporaryDirectory(), 'results.json')
   new SavedResults(path, 'one').add('read-back', reading)
   t.strictSame(new SavedResults(path, 'one').comparisons, { 'read-back': reading })
-  t.throws(() => new SavedResults(path, 'two'), /other code or other options/)
+  assertThrows(t, () => new SavedResults(path, 'two'), { message: /other code or other options/ })
 })
 
 t.test('tables have the ratios of the rounds, and name a cluster that has not converged', async (t) => {

@@ -1,9 +1,8 @@
 /** The workloads on which warm clusters are compared. Every write uses `acks=all`. */
 import type { CodecName } from '../../lib/protocol/records/codecs.ts'
-import type { JavaProgram } from './java-client.ts'
 import { eventBatch } from './json-events.ts'
 import type { Latencies, SteadyLoad } from './latency.ts'
-import type { BulkClient, LoadClient } from './load-client.ts'
+import type { BulkClient, JavaProgram, LoadClient } from './load-client.ts'
 import { createTopicOn, deleteTopicOn, type Leader, quantile, settledCpuSeconds, type Target } from './target.ts'
 import { type Amount, type Load, repeat, type RoundTrips, writeBatches } from './throughput.ts'
 
