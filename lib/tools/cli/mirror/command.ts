@@ -6,8 +6,12 @@ export function addMirror(program: CliCommand): void {
   const mirror = program
     .command('mirror')
     .description('continuously copy topics, records and group offsets to another cluster, and cut over to it')
-    .note(clustersHelp, '"samsa mirror run --help" lists the options of the mirror itself.')
-  declareRun(mirror).handler(async () => (await import('./mirror.ts')).mirror)
+    .note(clustersHelp, 'The options above belong to "run".')
+  const run = declareRun(mirror)
+  run.handler(async () => (await import('./mirror.ts')).mirror)
+  // `samsa mirror` accepts the options of its default command, so its help and its completions list them.
+  mirror.createHelp = () =>
+    Object.assign(run.createHelp(), { visibleOptions: () => run.createHelp().visibleOptions(run) })
   declareStatus(mirror).handler(async () => (await import('./status.ts')).mirrorStatus)
   declareCutover(mirror).handler(async () => (await import('./cutover.ts')).mirrorCutover)
 }
