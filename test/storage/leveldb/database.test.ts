@@ -123,7 +123,10 @@ t.test('errors are classified by their causes, and unknown errors at startup cou
     trace.fail('open', error)
     await assertRejects(t, openLevel('unused', false, sizes), { kind: openingKind }, cause.message)
   }
-  t.equal(storageError(errorOf('outer', undefined, ioError), 'reading').message, 'reading: outer: EIO: i/o error')
+  t.equal(
+    storageError(errorOf('outer', undefined, ioError), 'reading').message,
+    'reading: outer: EIO: i/o error. Check or replace the disk.',
+  )
   t.equal(storageError('text', 'reading').message, 'reading: text')
   await assertRejects(t, openLevel('', false, sizes), { kind: 'io', message: /location/ })
 })

@@ -126,7 +126,13 @@ function deleting(pagesPerLog, beforeWrite) {
   const tables = [table.directory, table.group, table.file, table.producers, table.producerChunk, table.aborted]
   const keysOf = (log) =>
     [...tables, ...Array(pagesPerLog).fill(table.page)].map((name) => Buffer.from(tableRange(name, log).gte))
-  const disk = { files: new Set([{ id: 7 }, 1, 2]), keys: new Set([1, 2].flatMap(keysOf)), tombstones: [] }
+  const kept = [0, 3].flatMap(keysOf)
+  const disk = {
+    files: new Set([{ id: 7 }, 1, 2]),
+    keys: new Set([...kept, ...[1, 2].flatMap(keysOf)]),
+    kept,
+    tombstones: [],
+  }
   const run = { writes: 0, warnings: 0, commits: [], isStopped: false }
   const write = () => turn().then(() => beforeWrite(run.writes++, run))
   const remove = (item) => write().then(() => disk.files.delete(item))
@@ -137,7 +143,10 @@ function deleting(pagesPerLog, beforeWrite) {
   }
   const deleter = new Deleter({
     segments: { lock: { run: (job) => job() }, removeLog: remove, removeExcess: remove },
-    index: { scan: ({ gte }) => [...disk.keys].filter((key) => key.equals(gte)).map((key) => [[key]]) },
+    index: {
+      scan: ({ gte, lt }) =>
+        [...disk.keys].filter((key) => key.compare(gte) >= 0 && key.compare(lt) < 0).map((key) => [[key]]),
+    },
     writer: { commit },
     logger: { warn: () => run.warnings++ },
     isStopped: () => run.isStopped,
@@ -160,7 +169,7 @@ t.test('the deleter retries any failed write when it is woken, and does nothing 
     if (!wakesEarly) deleter.wake()
     await deleter.settled()
     if (stops) return deepStrictEqual([run.writes, run.warnings], [failing + 1, 0])
-    deepStrictEqual([disk.files.size, disk.keys.size, run.warnings], [0, 0, 1])
+    deepStrictEqual([disk.files.size, [...disk.keys], run.warnings], [0, disk.kept, 1])
     deepStrictEqual(
       disk.tombstones,
       (failing === 1 ? [2, 1] : [1, 2]).map((log) => markGone(log)),
