@@ -58,7 +58,7 @@ t.test('every interface reports the same, true state', { skip }, async (t) => {
       await comesTo(t, 'the fix', () => fromPage(site.page), {
         rating: 'healthy',
         nodes: 'running running running',
-        findings: [],
+        findings: state.remaining ?? [],
       })
       await site.mustAll(state.leave ?? [])
     })

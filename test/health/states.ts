@@ -25,6 +25,8 @@ export interface State {
   readonly findings: readonly string[]
   /** The alerts that fire, other than `ClusterProblem` and `ClusterWarning`, which follow the findings. */
   readonly alerts: readonly string[]
+  /** The warnings about past events, which outlast the fix. */
+  readonly remaining?: readonly string[]
   /** The commands that remove the state's topics. Its problems must end through the suggested fixes. */
   readonly leave?: readonly string[]
   readonly skip?: string | false
@@ -119,7 +121,10 @@ export const states: readonly State[] = [
     ...healthy,
     rating: 'degraded',
     nodes: 'running running impaired',
-    findings: ['missingFiles 3'],
+    findings: ['missingFiles 3', 'possibleLoss'],
+    alerts: ['ClusterWarning possibleLoss'],
+    // The only replica was elected without its records.
+    remaining: ['possibleLoss'],
     leave: ['topic delete archive'],
   },
   {
