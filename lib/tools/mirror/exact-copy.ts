@@ -18,7 +18,7 @@ import type { SourcePosition } from './stored-position.ts'
 /** A short timeout lets the mirror notice that a cutover has released the topic, which gives a retriable error. */
 const timeoutMs: Millis = 5000
 /** A partition has one request in flight, so this size limits its rate on a long link. */
-const requestBytes = 1 << 20
+const requestBytes = 3 << 20
 
 /** Creates the failure for a source partition that no longer has the records that were copied. */
 export function divergence(from: NamedPartition): Failure {
