@@ -1,7 +1,7 @@
 /** The agreement between clients and the group coordinator about offsets that must not expire. */
 
 /**
- * An empty group keeps all its offsets while the metadata of one of them contains this word. Metadata can be committed
+ * A group keeps all its offsets while the metadata of one of them contains this word. Metadata can be committed
  * in transactions and on any cluster, unlike the retention time of OffsetCommit, which version 5 has removed.
  */
 export const retainMarker = 'samsaRetain'

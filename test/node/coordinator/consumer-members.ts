@@ -151,8 +151,14 @@ export class Coordinator {
   }
 
   /** Commits offset 7 for partitions of the topic `a`, and returns their errors. */
-  commit(memberId: string, generationIdOrMemberEpoch: number, apiVersion = 9, partitions = [0]): readonly string[] {
-    const offset = { topicId: idOf('a'), topic: 'a', offset: 7, leaderEpoch: -1, metadata: '' }
+  commit(
+    memberId: string,
+    generationIdOrMemberEpoch: number,
+    apiVersion = 9,
+    partitions = [0],
+    metadata = '',
+  ): readonly string[] {
+    const offset = { topicId: idOf('a'), topic: 'a', offset: 7, leaderEpoch: -1, metadata }
     const offsets = partitions.map((partition) => ({ ...offset, partition }))
     const member = { memberId, generationIdOrMemberEpoch }
     return this.request({ ...plainCommit, ...member, kind: 'offsetCommit', apiVersion, offsets }).errors

@@ -82,3 +82,16 @@ t.test('offset retention starts when the last member leaves, also for a new coor
   c.pass(3000)
   t.equal(hasOffset(), false)
 })
+
+t.test(
+  'retained offsets survive while the group has a member that does not subscribe to their topic yet',
+  async (t) => {
+    const c = new Coordinator({ a: 1, b: 1 }, { offsetsRetentionMs: 10_000, offsetsRetentionCheckIntervalMs: 1000 })
+    c.commit('x', c.join('x', ['a']).memberEpoch, 9, [0], 'samsaRetain')
+    c.beat('x', -1)
+    c.pass(20_000)
+    c.join('y', ['b'])
+    c.pass(2000)
+    t.equal(c.log.findLast(({ kind }) => kind === 'offsetCommit').value?.offset, 7)
+  },
+)

@@ -10,8 +10,8 @@ export function addMirror(program: CliCommand): void {
   const run = declareRun(mirror)
   run.handler(async () => (await import('./mirror.ts')).mirror)
   // `samsa mirror` accepts the options of its default command, so its help and its completions list them.
-  mirror.createHelp = () =>
-    Object.assign(run.createHelp(), { visibleOptions: () => run.createHelp().visibleOptions(run) })
+  mirror.built.createHelp = () =>
+    Object.assign(run.built.createHelp(), { visibleOptions: () => run.built.createHelp().visibleOptions(run.built) })
   declareStatus(mirror).handler(async () => (await import('./status.ts')).mirrorStatus)
   declareCutover(mirror).handler(async () => (await import('./cutover.ts')).mirrorCutover)
 }

@@ -49,8 +49,9 @@ export function expireOffsets(op: Operation, group: Group, limit: number): numbe
   const retentionMs = op.settingsOf(groupId).offsetsRetentionMs
   const { wallMs } = op.now
   const offsets = op.offsets.of(groupId)
-  if (group.isEmpty && isRetained(offsets)) return 0
   const topics = Array.from(offsets.keys()).filter((topic) => !group.isSubscribedTo(topic))
+  // The marker also applies to a group with members, because a member that is still joining has no subscription yet.
+  if (topics.length === 0 || isRetained(offsets)) return 0
   const isExpired = (offset: CommittedOffset, topic: string, partition: number): boolean =>
     hasExpired(offset, expiryBase, retentionMs, wallMs) && !op.offsets.pending.has(groupId, topic, partition)
   return deleteWhere(op, groupId, offsets, topics, limit, isExpired)
