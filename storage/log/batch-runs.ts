@@ -37,7 +37,7 @@ export type RunBytes = readonly (Buffer | undefined)[]
 /** The intact batches of a read, and the batch that follows them if it is corrupt or missing. */
 export interface VerifiedRuns {
   readonly slice: LogSlice
-  readonly damage: { readonly from: Offset; readonly to: Offset; readonly fault: string } | undefined
+  readonly corruption: { readonly from: Offset; readonly to: Offset; readonly fault: string } | undefined
 }
 
 /** Collects the runs of one read. */
@@ -108,7 +108,7 @@ export function verifyRuns(from: Offset, runs: readonly BatchRun[], stored: read
               : checkBatchAt(bytes, start, size, page.bases[i] as Offset, page.epochs[i] as LeaderEpoch)
         if (fault !== undefined) {
           if (start > 0) slice.batches.push(viewOf(bytes as Buffer, 0, start))
-          return { slice, damage: { from: page.bases[i] as Offset, to: page.ends[i] as Offset, fault } }
+          return { slice, corruption: { from: page.bases[i] as Offset, to: page.ends[i] as Offset, fault } }
         }
         slice.sizeBytes += size
         slice.nextOffset = page.ends[i] as Offset
@@ -120,7 +120,7 @@ export function verifyRuns(from: Offset, runs: readonly BatchRun[], stored: read
       }
     }
   }
-  return { slice, damage: undefined }
+  return { slice, corruption: undefined }
 }
 
 /** Gives each batch of verified ranges its own buffer, with its own reference to the pool. */

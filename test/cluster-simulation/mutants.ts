@@ -100,7 +100,12 @@ const between: readonly Mutant[] = [
     name: 'damaged-left-out',
     about: 'readers get no damaged records, and no error either',
     file: 'storage/log/log-reader.ts',
-    edits: [['throw corruptRange(state.topicPartition, damage, damage.fault)', 'return this.read(damage.to, limits)']],
+    edits: [
+      [
+        'throw corruptRange(state.topicPartition, corruption, corruption.fault)',
+        'return this.read(corruption.to, limits)',
+      ],
+    ],
   },
   {
     name: 'new-replica-in-sync',

@@ -102,7 +102,7 @@ export class ReaderMemory implements FetchGate {
     this.drained()
   }
 
-  /** Counts the records of a response, and returns whether it has any. */
+  /** Counts the records of a response, and returns whether it has records. */
   #hold({ responses }: FetchedRecords): boolean {
     let bytes = 0
     for (const { records } of responses.flatMap(({ partitions }) => partitions)) {
