@@ -8,6 +8,7 @@ import { partitionKey } from '../../client/topic-partition.ts'
 import { backoffMs } from '../../common/backoff.ts'
 import type { ErrorName } from '../../common/errors.ts'
 import { exit, Failure, failureOf } from '../common/failure.ts'
+import { awaitAgreement } from './broker-agreement.ts'
 import { isSameValue } from './config-values.ts'
 import { awaitCurrentMetadata } from './current-metadata.ts'
 import { executeSteps, type FailedStep } from './execution.ts'
@@ -122,6 +123,8 @@ async function converge(
     if ((best.steps - now.steps || best.moves - now.moves || now.bytes - best.bytes) > 0) best = now
     else if (now.at - best.at >= timeoutMs) return [...permanent, ...unfinished(plan, failures)]
   }
+  const names = declared.map(({ name }) => name)
+  await awaitAgreement(cluster, names, timeoutMs)
   return permanent
 }
 

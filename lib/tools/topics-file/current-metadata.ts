@@ -25,10 +25,10 @@ export async function awaitCurrentMetadata(cluster: Cluster, timeoutMs: number):
   const { clock } = cluster.deps
   const [committed, deadline] = [quorum.highWatermark, clock.monotonic() + maxLagMs]
   for (;;) {
-    const behind = [...quorum.voters, ...quorum.observers].filter(({ logEndOffset }) => logEndOffset < committed)
-    if (behind.length === 0) return
+    // A new controller does not list an observer before its first fetch, so a broker that is missing counts as stale.
+    const current = [...quorum.voters, ...quorum.observers].filter(({ logEndOffset }) => logEndOffset >= committed)
     const { brokers, answeredBy } = await describeCluster(cluster, timeoutMs)
-    const stale = brokers.filter((broker) => behind.some(({ id }) => id === broker.id))
+    const stale = brokers.filter((broker) => !current.some(({ id }) => id === broker.id))
     const isOwnStale = stale.some((broker) => formatAddress(broker) === answeredBy)
     const isLate = clock.monotonic() >= deadline
     if (!isOwnStale && (isLate || stale.every(({ fenced }) => fenced))) return

@@ -43,10 +43,12 @@ async function describeWithKafkajs(admin: kafkajs.Admin) {
     const own = resources[0].configEntries.filter(
       ({ configSource }) => configSource === kafkajs.ConfigSource.TOPIC_CONFIG,
     )
+    const fewest = Math.min(...partitions.map(({ replicas }) => replicas.length))
     const counts = partitions.flatMap(({ partitionId, replicas }) => {
       const move = moves.topics
         .find((topic) => topic.name === name)
         ?.partitions.find(({ partition }) => partition === partitionId)
+      assert.ok(move || replicas.length === fewest, 'a move has started or ended between the two requests')
       return move
         ? [move.addingReplicas, move.removingReplicas].map(({ length }) => move.replicas.length - length)
         : replicas.length
@@ -60,7 +62,7 @@ async function describeWithKafkajs(admin: kafkajs.Admin) {
   return described
 }
 
-/** Returns the first complete description. Only failed requests are repeated, because a node may just have died. */
+/** Returns the first description that is complete and consistent. A node may just have died. */
 function observe(brokers: string[]) {
   return until('kafkajs describes the topics', async () => {
     const admin = new kafkajs.Kafka({ brokers, logLevel: 0, retry: { retries: 0 } }).admin()
@@ -134,7 +136,7 @@ t.test('exit code 0 means that another client sees the declared state, and one l
       problem = String(error)
     }
     await cluster.stop()
-    t.equal(problem, '', repeatRoundCommand(seed))
+    t.equal(problem, '', `${repeatRoundCommand(seed)} ${problem}`)
   }
   if (count >= 10) t.ok(seen.withKill > 0 && seen.duringMove > 0 && seen.concurrent > 0, JSON.stringify(seen))
 })

@@ -1,0 +1,51 @@
+/** Waits until every broker serves a change, because the next client may connect to any of them. */
+import { topicsConfigsOn } from '../../client/admin/configs.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { KafkaError } from '../../client/errors.ts'
+import { withTimeLimit } from '../../client/time-limit.ts'
+import { backoffMs } from '../../common/backoff.ts'
+import { type NodeId, zeroUuid } from '../../common/ids.ts'
+import { metadata } from '../../protocol/schemas/03-metadata.ts'
+
+/** A broker that stays behind, for example because its disk is full, must not block scripts. */
+const maxWaitMs = 10_000
+
+/**
+ * Waits until all brokers that respond report the same replicas and configs for the topics. The quorum's offsets do not
+ * prove this: a new controller does not know its observers yet, and a broker applies records after it has fetched them.
+ */
+export async function awaitAgreement(cluster: Cluster, names: readonly string[], timeoutMs: number): Promise<void> {
+  const { clock } = cluster.deps
+  const deadline = clock.monotonic() + Math.min(timeoutMs, maxWaitMs)
+  const { brokers } = await cluster.retry(timeoutMs, () => cluster.metadata([]))
+  const describe = (id: NodeId): Promise<string | undefined> =>
+    withTimeLimit(
+      clock,
+      Math.max(0, deadline - clock.monotonic()),
+      `Broker ${id} did not describe the topics.`,
+      describeOn(cluster, id, names),
+    ).catch((error: unknown) => {
+      if (error instanceof KafkaError) return undefined
+      throw error
+    })
+  for (let round = 1; brokers.length > 1 && clock.monotonic() < deadline; round++) {
+    const descriptions = new Set(await Promise.all(brokers.map(({ id }) => describe(id))))
+    descriptions.delete(undefined)
+    if (descriptions.size <= 1) return
+    await cluster.delay(backoffMs(round, 20, 500))
+  }
+}
+
+/** Returns one broker's description of the topics, as text that does not depend on the order of its responses. */
+async function describeOn(cluster: Cluster, id: NodeId, names: readonly string[]): Promise<string> {
+  const connection = await cluster.broker(id)
+  const request = { topics: names.map((name) => ({ name, topicId: zeroUuid })), allowAutoTopicCreation: false }
+  const { topics } = await cluster.awaitWhileListed(connection, connection.request(metadata, request))
+  const replicas = topics.flatMap(({ name, partitions }) =>
+    partitions.map(({ partitionIndex, replicaNodes }) => `${name}/${partitionIndex} ${replicaNodes.join()}`),
+  )
+  const configs = [...(await topicsConfigsOn(connection, names, null))].flatMap(([topic, entries]) =>
+    entries.filter(({ source }) => source === 'topic').map(({ name, value }) => `${topic} ${name}=${value}`),
+  )
+  return [...replicas, ...configs].sort().join('\n')
+}
