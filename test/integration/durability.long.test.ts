@@ -4,7 +4,7 @@
  */
 import { resolve } from 'node:path'
 import t, { type Test } from 'tap'
-import { assertExcludes, assertMatch } from '../support/assertions.ts'
+import { assertMatch } from '../support/assertions.ts'
 import {
   type ClusterNode,
   type ClusterOptions,
@@ -225,14 +225,20 @@ t.test('when a single node loses power, only topics with flush.messages=1 keep a
   const at = ['--bootstrap', `127.0.0.1:${node.port}`]
   await runCommand(['topic', 'create', 'flushed', '--config', 'flush.messages=1', ...at])
   await runCommand(['topic', 'create', 'cached', ...at])
-  for (const input of ['1\n', '2\n', '3\n'])
-    for (const name of ['flushed', 'cached']) t.equal((await runCommand(['produce', name, ...at], { input })).code, 0)
-  await node.kill()
-  await losePower(node.dataDir, 'nothing', seeded(chooseSeed()))
-  await node.start()
   const read = async (name: string): Promise<string> =>
     (await runCommand(['consume', name, '--from', 'beginning', '--exit-at-end', ...at])).stdout
-  t.equal(await read('flushed'), '1\n2\n3\n')
-  // The last record was written after the last flush.
-  assertExcludes(t, await read('cached'), '3')
+  let [written, cached] = ['', '']
+  // A background sync may save the last record, so the power fails repeatedly until that does not happen.
+  for (let round = 0; round < 10 && cached === written; round++) {
+    for (const input of ['1\n', '2\n', '3\n']) {
+      for (const name of ['flushed', 'cached']) t.equal((await runCommand(['produce', name, ...at], { input })).code, 0)
+      written += input
+    }
+    await node.kill()
+    await losePower(node.dataDir, 'nothing', seeded(chooseSeed()))
+    await node.start()
+    t.equal(await read('flushed'), written)
+    cached = await read('cached')
+  }
+  t.ok(cached.length < written.length && written.startsWith(cached), 'the other topic has lost its last records')
 })
