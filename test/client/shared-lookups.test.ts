@@ -10,9 +10,9 @@ t.test('concurrent lookups of a topic share one request, and a later lookup sees
   fake.addTopic('b', 1)[0].leader = 2
   const source = fake.client()
   const readers = range(4).map(() => new Cluster(source.options, source.deps, source))
-  const leaders = () => fake.clock.(Promise.all(readers.map((reader, at) => reader.leaderOf('ab'[at % 2], 0))))
+  const leaders = () => Promise.all(readers.map((reader, at) => reader.leaderOf('ab'[at % 2], 0)))
   t.strictSame(await leaders(), [1, 2, 1, 2])
   t.equal(fake.requests.filter(({ api }) => api === 'Metadata').length, 2)
   partition.leader = 3
-  t.equal((await fake.clock.(readers[0].metadata(['a']))).topics[0].partitions[0].leader, 3)
+  t.equal((await readers[0].metadata(['a'])).topics[0].partitions[0].leader, 3)
 })
