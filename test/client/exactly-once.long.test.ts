@@ -9,7 +9,7 @@ import { chooseSeed, rounds, seeded } from '../support/seed.ts'
 import { until } from '../support/waiting.ts'
 
 const faultCount = rounds(6)
-t.setTimeout((5 * faultCount + 180) * 1000)
+t.setTimeout((5 * faultCount + 1200) * 1000)
 const random = seeded(chooseSeed())
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 

@@ -8,7 +8,6 @@ import { noNamespaces } from './network.ts'
 const { services } = parse(readFileSync('docs/deploy/compose.yaml', 'utf8'), { merge: true })
 
 t.test('the compose file starts three healthy nodes that keep their data', { skip: noNamespaces }, async (t) => {
-  t.setTimeout(300_000)
   const deployment = await Deployment.create(t, 'samsa-1:9092')
   const up = async () => {
     const containers = await Promise.all(

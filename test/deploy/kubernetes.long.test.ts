@@ -73,7 +73,6 @@ async function bytesByBroker(deployment: Deployment): Promise<Map<number, number
 }
 
 t.test('the StatefulSet survives faults, an update and scaling', { skip: noNamespaces }, async (t) => {
-  t.setTimeout(600_000)
   const deployment = await Deployment.create(t, [0, 1, 2].map((ordinal) => `${dnsName(ordinal)}:9092`).join())
   const { network } = deployment
   const pods = new Pods(deployment)

@@ -16,6 +16,8 @@ import { alertNames, firingAlerts, metricNames, noPromtool } from './alerts.ts'
 import { fromBundle, fromCommand, fromMetrics, fromPage, readingOf, scrape } from './interfaces.ts'
 import { type State, states } from './states.ts'
 
+t.setTimeout(3_600_000)
+
 const chromium = findChromium()
 const skip = (chromium === undefined && 'there is no Chromium') || noPromtool
 

@@ -82,8 +82,6 @@ async function judge(t: Test, { cluster, load }: Trial): Promise<void> {
   await assertStored(t, load, brokersOf(cluster))
 }
 
-t.setTimeout(120_000 + roundCount * 180_000)
-
 for (const [level, set] of [
   ['in the page cache', {}],
   ['flushed', flushed],

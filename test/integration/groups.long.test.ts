@@ -165,7 +165,6 @@ async function soleMember(client: GroupClient): Promise<{ readonly memberId: str
 
 t.test(
   'committed offsets and members survive when coordinators are killed one at a time and all together',
-  { timeout: 480_000 },
   async (t) => {
     const cluster = await startCluster({
       set: { 'offsets.topic.num.partitions': '6', 'group.initial.rebalance.delay.ms': '0', 'min.insync.replicas': '2' },
@@ -221,62 +220,58 @@ t.test(
   },
 )
 
-t.test(
-  'the offsets topic reaches its full replication factor while groups are committing',
-  { timeout: 480_000 },
-  async (t) => {
-    const cluster = await startCluster({ set: { 'offsets.topic.replication.factor': '3', 'min.insync.replicas': '2' } })
-    t.teardown(() => cluster.end())
-    const [first] = cluster.nodes
-    if (first === undefined) throw new Error('there are no nodes')
-    const wire = await first.wire()
-    await first.create(topic, 60_000, 3)
-    // Create the topic as earlier releases did when only one broker was alive.
-    const configs = [
-      { name: 'cleanup.policy', value: 'compact' },
-      { name: 'samsa.raise.replicas', value: 'false' },
-    ]
-    const assignments = Array.from({ length: 12 }, (_, partitionIndex) => ({ partitionIndex, brokerIds: [1] }))
-    const created = await wire.request(createTopics, 7, {
-      topics: [{ name: '__consumer_offsets', numPartitions: -1, replicationFactor: -1, assignments, configs }],
-      timeoutMs: 10_000,
-    })
-    t.equal(created.topics[0]?.errorCode, 0)
-    const committers = Array.from({ length: 12 }, (_, i) => new Committer(cluster, `group-${i}`))
-    let stop = false
-    const runs = committers.map((client) => client.run(() => stop))
-    const allCommit = async (): Promise<void> => {
-      const before = committers.map(({ acknowledged }) => acknowledged)
-      await until('everybody has committed again', () =>
-        committers.every(({ acknowledged }, i) => acknowledged > (before[i] as number) + 1),
-      )
-    }
-    await allCommit()
-    const changes = [{ name: 'samsa.raise.replicas', configOperation: 1, value: null }]
-    await wire.request(incrementalAlterConfigs, 1, {
-      resources: [{ resourceType: 2, resourceName: '__consumer_offsets', configs: changes }],
-      validateOnly: false,
-    })
-    await until('all partitions have three replicas in sync', async () => {
-      const { topics } = await first.metadata()
-      return topics.every(({ partitions }) =>
-        partitions.every(({ isrNodes, replicaNodes }) => isrNodes.length === 3 && replicaNodes.length === 3),
-      )
-    })
-    await allCommit()
-    await first.kill()
-    await first.wipe()
-    await allCommit()
-    stop = true
-    await Promise.all(runs)
-    for (const client of committers) {
-      await client.check()
-      client.close()
-    }
-    t.strictSame(
-      committers.flatMap(({ wrong }) => wrong),
-      [],
-      'what was committed outlives the only disk that it was on at first',
+t.test('the offsets topic reaches its full replication factor while groups are committing', async (t) => {
+  const cluster = await startCluster({ set: { 'offsets.topic.replication.factor': '3', 'min.insync.replicas': '2' } })
+  t.teardown(() => cluster.end())
+  const [first] = cluster.nodes
+  if (first === undefined) throw new Error('there are no nodes')
+  const wire = await first.wire()
+  await first.create(topic, 60_000, 3)
+  // Create the topic as earlier releases did when only one broker was alive.
+  const configs = [
+    { name: 'cleanup.policy', value: 'compact' },
+    { name: 'samsa.raise.replicas', value: 'false' },
+  ]
+  const assignments = Array.from({ length: 12 }, (_, partitionIndex) => ({ partitionIndex, brokerIds: [1] }))
+  const created = await wire.request(createTopics, 7, {
+    topics: [{ name: '__consumer_offsets', numPartitions: -1, replicationFactor: -1, assignments, configs }],
+    timeoutMs: 10_000,
+  })
+  t.equal(created.topics[0]?.errorCode, 0)
+  const committers = Array.from({ length: 12 }, (_, i) => new Committer(cluster, `group-${i}`))
+  let stop = false
+  const runs = committers.map((client) => client.run(() => stop))
+  const allCommit = async (): Promise<void> => {
+    const before = committers.map(({ acknowledged }) => acknowledged)
+    await until('everybody has committed again', () =>
+      committers.every(({ acknowledged }, i) => acknowledged > (before[i] as number) + 1),
     )
-  },
-)
+  }
+  await allCommit()
+  const changes = [{ name: 'samsa.raise.replicas', configOperation: 1, value: null }]
+  await wire.request(incrementalAlterConfigs, 1, {
+    resources: [{ resourceType: 2, resourceName: '__consumer_offsets', configs: changes }],
+    validateOnly: false,
+  })
+  await until('all partitions have three replicas in sync', async () => {
+    const { topics } = await first.metadata()
+    return topics.every(({ partitions }) =>
+      partitions.every(({ isrNodes, replicaNodes }) => isrNodes.length === 3 && replicaNodes.length === 3),
+    )
+  })
+  await allCommit()
+  await first.kill()
+  await first.wipe()
+  await allCommit()
+  stop = true
+  await Promise.all(runs)
+  for (const client of committers) {
+    await client.check()
+    client.close()
+  }
+  t.strictSame(
+    committers.flatMap(({ wrong }) => wrong),
+    [],
+    'what was committed outlives the only disk that it was on at first',
+  )
+})

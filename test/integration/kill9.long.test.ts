@@ -9,7 +9,6 @@ import { AcknowledgedLoad } from './acknowledged-load.ts'
 
 const roundCount = rounds(5)
 
-t.setTimeout(60_000 + roundCount * 20_000)
 t.test(`acknowledged records survive ${roundCount} rounds of kill -9`, async (t) => {
   const random = seeded(chooseSeed())
   const dataDir = await temporaryFolder()

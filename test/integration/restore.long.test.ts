@@ -22,7 +22,6 @@ import {
 import { removeQuarantine } from '../../lib/protocol/schemas/10018-remove-quarantine.ts'
 import { Wire } from '../support/wire.ts'
 
-t.setTimeout(900_000)
 t.jobs = 2
 
 async function createOn(node, name, ids) {

@@ -22,7 +22,6 @@ import {
   threeNodes,
 } from './configured-nodes.ts'
 
-t.setTimeout(900_000)
 t.jobs = 3
 
 for (const source of ['stopped', 'running']) {

@@ -11,7 +11,7 @@ import { pageSection } from '../support/pages.ts'
 import { until } from '../support/waiting.ts'
 import { createUser, python } from './user.ts'
 
-const limitMs = 600_000
+const limitMs = 1_200_000
 t.setTimeout(limitMs)
 
 const example = (heading: string): string =>

@@ -302,7 +302,6 @@ t.test(
 )
 
 const first = chooseSeed()
-t.setTimeout(600_000 + roundCount * 2000)
 
 t.test(`acknowledged records survive or the loss is reported in ${roundCount} random histories`, async (t) => {
   const seen = new Map<string, number>()

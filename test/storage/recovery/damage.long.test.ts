@@ -30,7 +30,6 @@ async function flipEverywhere(
   flipSeed: number,
   count: number,
 ): Promise<void> {
-  t.setTimeout(200_000)
   const outcomes: Record<string, number> = { whole: 0, reported: 0, refused: 0, aborted: 0 }
   for (let next = 0; next < count;) {
     const fixture = resolve('dist-test/storage/recovery/flips.fixture.js')

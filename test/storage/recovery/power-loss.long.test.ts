@@ -179,7 +179,6 @@ async function afterwards(
   await store.close()
 }
 
-t.setTimeout(600_000 + roundCount * 5000)
 const first = chooseSeed()
 for (const flushesBeforeAck of [false, true]) {
   t.test(

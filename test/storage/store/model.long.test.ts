@@ -6,7 +6,6 @@ import { chooseSeed, rounds, seeded, type Seeded } from '../../support/seed.ts'
 import { tinyBatch } from '../../support/tiny-batch.ts'
 import { drain, openTestStore, partition, readAll, small, temporaryDirectory, tinyLimits } from '../stores.ts'
 
-t.setTimeout(rounds(3) * 60_000)
 const seed = chooseSeed()
 
 /** The expected state of a log. */

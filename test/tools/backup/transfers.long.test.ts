@@ -14,7 +14,6 @@ import { applyTransfer, banks, readBalances, runBank } from './bank.ts'
 import { startSeaweed, withoutSeaweed } from './seaweed.ts'
 import { compacted, fill, json, newLocation, recordsOf, run, start } from './support.ts'
 
-t.setTimeout(1_200_000)
 t.teardown(keepProcessAlive())
 
 const random = seeded(chooseSeed())

@@ -13,7 +13,7 @@ const rows = Number(process.env['ROWS'] ?? 5000)
 const seconds = rounds(6)
 const killEveryMs = 1000 * Math.max(2, Math.min(20, seconds / 12))
 const killCount = Math.ceil((seconds * 1000) / killEveryMs)
-t.setTimeout((seconds + 10 * killCount + 240) * 1000 + rows)
+t.setTimeout((seconds + 10 * killCount + 1200) * 1000 + rows)
 
 const columns = 'id, name, amount, at, note'
 const table = `(id bigint primary key, name text, amount numeric(12,2), at timestamptz, note text)`

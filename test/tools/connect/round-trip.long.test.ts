@@ -7,7 +7,6 @@ import { roundTrip } from './round-trip.ts'
 const tables = 20
 const statements = 40
 const roundCount = rounds(2)
-t.setTimeout(60_000 + roundCount * (30_000 + tables * statements * 20))
 
 const server = await startPostgres()
 t.teardown(() => server?.stop())

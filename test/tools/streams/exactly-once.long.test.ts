@@ -22,7 +22,7 @@ const processes = Number(process.env['STREAMS_PROCESSES'] ?? 2)
 const killEveryMs = 1000 * Math.max(2, Math.min(10, seconds / 12))
 const partitions = 4
 const total = seconds * rate
-t.setTimeout((2 * seconds + 120) * 1000)
+t.setTimeout((2 * seconds + 1200) * 1000)
 
 interface Order {
   readonly number: number

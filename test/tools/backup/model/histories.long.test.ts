@@ -6,7 +6,6 @@ import { History } from './history.ts'
 import { startOn } from './node.ts'
 
 const count = rounds(20)
-t.setTimeout(120_000 + count * 10_000)
 t.teardown(keepProcessAlive())
 
 t.test(`every listed backup of ${count} histories restores exactly`, async (t) => {

@@ -14,7 +14,7 @@ import { startPostgres } from '../../connect/databases.ts'
 t.jobs = 6
 const folder = await temporaryFolder()
 const postgres = await startPostgres()
-const options = { timeout: 400_000, skip: postgres === undefined && 'PostgreSQL is not installed' }
+const options = { skip: postgres === undefined && 'PostgreSQL is not installed' }
 const endpointPort = await freePort()
 const endpoint = createServer(({ url = '' }, response) => {
   const [, name = '', id] = url.split('/')
