@@ -6,7 +6,7 @@ import { testClusterLifecycle } from './cluster-lifecycle.ts'
 import { readmeRun } from './readme-run.ts'
 import { startWine, withoutWine } from './wine.ts'
 
-t.test('under Wine', { skip: withoutWine, timeout: 600_000 }, async (t) => {
+t.test('under Wine', { skip: withoutWine }, async (t) => {
   const system = await startWine(t, resolve('bin/samsa.cjs'))
   await t.test('the commands in README.md work', (t) => runPage(t, 'README.md', { ...readmeRun, system }))
   await t.test('a cluster can be paused, saved, killed, stopped and restarted', (t) =>
