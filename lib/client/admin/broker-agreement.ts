@@ -1,8 +1,8 @@
 /** Waits until every broker serves a change, because the next client may connect to any of them. */
-import { topicsConfigsOn } from '../../client/admin/configs.ts'
-import type { Cluster } from '../../client/cluster.ts'
-import { KafkaError } from '../../client/errors.ts'
-import { withTimeLimit } from '../../client/time-limit.ts'
+import { topicsConfigsOn } from './configs.ts'
+import type { Cluster } from '../cluster.ts'
+import { KafkaError } from '../errors.ts'
+import { withTimeLimit } from '../time-limit.ts'
 import { backoffMs } from '../../common/backoff.ts'
 import { type NodeId, zeroUuid } from '../../common/ids.ts'
 import { metadata } from '../../protocol/schemas/03-metadata.ts'

@@ -1,10 +1,10 @@
 /** Two separate clusters play a current and a lagging broker, so that the test decides when the latter catches up. */
 import t from 'tap'
-import { alterConfigs } from '../../../lib/client/admin/configs.ts'
-import { createPartitions, createTopics, deleteTopics } from '../../../lib/client/admin/topics.ts'
-import { ClientError } from '../../../lib/client/errors.ts'
-import { awaitAgreement } from '../../../lib/tools/topics-file/broker-agreement.ts'
-import { start } from '../backup/support.ts'
+import { alterConfigs } from '../../lib/client/admin/configs.ts'
+import { createPartitions, createTopics, deleteTopics } from '../../lib/client/admin/topics.ts'
+import { ClientError } from '../../lib/client/errors.ts'
+import { awaitAgreement } from '../../lib/client/admin/broker-agreement.ts'
+import { start } from '../tools/backup/support.ts'
 
 const timeoutMs = 60_000
 const changes = {
