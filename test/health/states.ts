@@ -25,6 +25,8 @@ export interface State {
   readonly findings: readonly string[]
   /** The alerts that fire, other than `ClusterProblem` and `ClusterWarning`, which follow the findings. */
   readonly alerts: readonly string[]
+  /** Whether a replica is out of sync although no finding says so. */
+  readonly isCopying?: true
   /** The warnings about past events, which outlast the fix. */
   readonly remaining?: readonly string[]
   /** The commands that remove the state's topics. Its problems must end through the suggested fixes. */
@@ -59,6 +61,7 @@ export const states: readonly State[] = [
   {
     name: 'a running reassignment',
     enter: beginReassignment,
+    isCopying: true,
     ...healthy,
     leave: ['topic delete moving', 'reassign status'],
   },
