@@ -89,7 +89,7 @@ async function checkInterfaces(t: Test, site: Awaited<ReturnType<typeof startSit
   const check = (name: string, read: () => Promise<unknown>, expected: unknown = { rating, nodes, findings }) =>
     comesTo(t, name, read, expected)
   const isOptional = (alert: string) =>
-    (alert === sometimes && (state.isCopying || findings.includes('underReplicated'))) ||
+    (alert === sometimes && (state.hasLaggingReplica || findings.includes('underReplicated'))) ||
     (alert === 'DiskAlmostFull' && site.hasLittleSpace && !state.alerts.includes(alert))
   const alerts = async () =>
     (await firingAlerts(await Promise.all(urls.map(scrape)), folder)).filter((alert) => !isOptional(alert))

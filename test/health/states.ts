@@ -25,8 +25,8 @@ export interface State {
   readonly findings: readonly string[]
   /** The alerts that fire, other than `ClusterProblem` and `ClusterWarning`, which follow the findings. */
   readonly alerts: readonly string[]
-  /** Whether a replica is out of sync although no finding says so. */
-  readonly isCopying?: true
+  /** Whether a replica is behind its leader although no finding says so. */
+  readonly hasLaggingReplica?: true
   /** The warnings about past events, which outlast the fix. */
   readonly remaining?: readonly string[]
   /** The commands that remove the state's topics. Its problems must end through the suggested fixes. */
@@ -61,7 +61,7 @@ export const states: readonly State[] = [
   {
     name: 'a running reassignment',
     enter: beginReassignment,
-    isCopying: true,
+    hasLaggingReplica: true,
     ...healthy,
     leave: ['topic delete moving', 'reassign status'],
   },
@@ -98,6 +98,7 @@ export const states: readonly State[] = [
     nodes: 'running dead dead',
     findings: ['noController', 'dead 2', 'dead 3'],
     alerts: ['NoActiveController', 'ScrapeFailed'],
+    hasLaggingReplica: true,
   },
   {
     ...chaos('kill', 'all'),
