@@ -56,6 +56,8 @@ export interface AuthorityDeps {
 const maxWitnesses = 3
 const checksPerSession = 20
 const startDelayMs: Millis = 10
+/** The metadata end of a witness that may have a lease. It never makes this broker outdated. */
+const unknownEnd: Offset = -1
 
 /** Collects the evidence while the broker's heartbeats are overdue, so that it is ready when the lease expires. */
 export class AuthorityWatch {
@@ -111,7 +113,11 @@ export class AuthorityWatch {
     if (!session.isHeartbeatOverdue) return
     this.#timer = clock.after(sessionTimeoutMs / checksPerSession, () => this.check())
     for (const id of peers.slice(0, maxWitnesses))
-      void ping(id, sessionTimeoutMs).then((response) => response && this.#witnessed(id, response.leasedEndOffset))
+      void ping(id, sessionTimeoutMs).then((response) => {
+        // While a late response was on its way, its sender may have got a lease from a new controller.
+        const isLate = clock.monotonic() - now > sessionTimeoutMs / 4
+        if (response !== undefined) this.#witnessed(id, response.leasedEndOffset ?? (isLate ? unknownEnd : undefined))
+      })
   }
 
   close(): void {

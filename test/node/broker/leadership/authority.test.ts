@@ -94,3 +94,24 @@ t.test('an outdated broker disconnects its clients once, and serves the partitio
   t.strictSame(after('survivor', 0, 2), { scope: 'cluster', disconnects: [] })
   t.strictSame(after('outdated', 0, 0), { scope: 'node', disconnects: ['node'] })
 })
+
+t.test('only a prompt response shows that a peer has no lease either', async (t) => {
+  for (const [roundTripMs, expected] of [
+    [100, 'survivor'],
+    [1200, 'unconfirmed'],
+  ]) {
+    const clock = new SimulatedClock()
+    const watch = new AuthorityWatch({
+      nodeId: 1,
+      sessionTimeoutMs: 2000,
+      clock,
+      session: { isSessionExpired: true, isHeartbeatOverdue: true },
+      image: () => ({ endOffset: 10, brokers: new Map([[2, { brokerId: 2, fenced: false }]]) }),
+      isConnected: () => true,
+      ping: () => new Promise((resolve) => clock.after(roundTripMs, () => resolve({}))),
+    })
+    watch.check()
+    await clock.pass(3000)
+    t.equal(watch.current, expected)
+  }
+})
