@@ -64,8 +64,9 @@ const plainWrite: Operation =
 const transaction: Operation = async ({ client, partitions, keyOn }) => {
   const transactionalId = keyOn('__transaction_state', 'writer')
   const coordinator = { key: transactionalId, keyType: 1 } as const
+  // The timeout must outlast the pauses of the whole machine in noise.ts.
   let producer = await client.send(coordinator, (to) =>
-    to.request(initProducerId, { transactionalId, transactionTimeoutMs: 60_000 }).then(identityOf),
+    to.request(initProducerId, { transactionalId, transactionTimeoutMs: 900_000 }).then(identityOf),
   )
   return async () => {
     const batch = () => batchOf(1, 1, { ...producer, baseSequence: 0, transactional: true })
