@@ -25,7 +25,7 @@ export interface State {
   readonly findings: readonly string[]
   /** The alerts that fire, other than `ClusterProblem` and `ClusterWarning`, which follow the findings. */
   readonly alerts: readonly string[]
-  /** Whether a replica is behind its leader although no finding says so. */
+  /** Whether a replica is behind its leader although no finding reports it. */
   readonly hasLaggingReplica?: true
   /** The warnings about past events, which outlast the fix. */
   readonly remaining?: readonly string[]
