@@ -60,6 +60,9 @@ export function runPass(receive: Receive, length: number, bytes: Buffer): void {
   }
 }
 
+/** Whether the caller runs in a pass, as opposed to a timer, a promise callback or the end of a turn. */
+export const isPassRunning = (): boolean => isInPass
+
 /** Calls `complete`, which handles a finished disk write, and then the tasks that it has scheduled. */
 export function runInPass(complete: () => void): void {
   runPass(complete, 0, noBytes)

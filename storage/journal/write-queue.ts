@@ -1,10 +1,13 @@
 /**
  * The only writer of the journal. The entries of all partitions that are queued in one pass (lib/io/pass.ts), or
- * during a write, are stored with a single write.
+ * during a write, are stored with a single write. While several partitions receive small batches, all passes of one
+ * turn of the event loop share a write, and thereby also the pushes and acknowledgements that follow it.
  */
 import { release, retain } from '../../lib/common/buffer-pool.ts'
 import type { LeaderEpoch, Offset } from '../../lib/common/ids.ts'
-import { Task } from '../../lib/io/pass.ts'
+import { Debounced } from '../../lib/io/debounced.ts'
+import { isPassRunning, runInPass, Task } from '../../lib/io/pass.ts'
+import type { Turns } from '../../lib/io/turns.ts'
 import { storageError } from '../leveldb/database.ts'
 import { type Deferred, deferred, rejected } from '../deferred.ts'
 import { type Entry, entryKind, headerBytes, type Position } from './entry.ts'
@@ -35,6 +38,8 @@ const groupBytes = 1 << 20
  * spread over several files, each of which should get several batches per write.
  */
 const groupDirectBytes = 8 << 20
+/** Entries of this total size do not wait for the end of the turn, because sharing their write saves little. */
+const waitingBytes = 16 << 10
 
 interface Group {
   readonly position: Position
@@ -61,10 +66,14 @@ const noValue = Buffer.alloc(0)
 export class WriteQueue {
   readonly #journal: Journal
   readonly #stalls: StallDetector
+  readonly #turns: Turns
   readonly #onFailure: WriteFailure
   #groups: Group[] = []
   #writing = false
   readonly #write = new Task(this.#writeGroups.bind(this))
+  readonly #writeAfterTurn = new Debounced(() => runInPass(this.#write.run))
+  /** The log of the latest entry. */
+  #lastLog: LogNumber | undefined
   /** True if the write in flight was rolled back, so it must be undone when it completes. */
   #undoesWrite = false
   /** The error that has stopped the queue, or undefined while it is running. */
@@ -78,9 +87,10 @@ export class WriteQueue {
   #held: Deferred | undefined
   #afterWrite: (entries: readonly Entry[]) => void = () => undefined
 
-  constructor(journal: Journal, stalls: StallDetector, onFailure: WriteFailure) {
+  constructor(journal: Journal, stalls: StallDetector, turns: Turns, onFailure: WriteFailure) {
     this.#journal = journal
     this.#stalls = stalls
+    this.#turns = turns
     this.end = journal.end
     this.#onFailure = onFailure
   }
@@ -162,12 +172,22 @@ export class WriteQueue {
         written: undefined,
       }
       this.#groups.push(group)
-      this.#write.schedule()
     }
     group.entries.push(entry)
     group.bytes += bytes
     this.end += bytes
     this.unstoredBytes += bytes
+    // Waiting would only add latency if a single partition is active, or if the node is overloaded and has long turns.
+    // Coordinators append outside a pass, when they have already waited for the end of the turn.
+    const mayWait =
+      isPassRunning() &&
+      entry.kind === entryKind.batch &&
+      entry.log !== (this.#lastLog ?? entry.log) &&
+      this.unstoredBytes < waitingBytes &&
+      !this.#turns.hasBacklog
+    this.#lastLog = entry.log
+    if (mayWait) this.#writeAfterTurn.schedule()
+    else this.#write.schedule()
     return position
   }
 

@@ -113,7 +113,7 @@ export class NodeLogStore implements LogStore, LogHost {
     this.stalls = new StallDetector(parts.clock, parts.logger)
     this.throttle = new DrainThrottle(parts.clock, parts.limits.copyBytes)
     this.throttledTopics = this.throttle.waiting
-    this.queue = new WriteQueue(parts.journal, this.stalls, (error) => this.fail(error))
+    this.queue = new WriteQueue(parts.journal, this.stalls, parts.turns, (error) => this.fail(error))
     this.queue.afterWrite(this.#afterWrite.bind(this))
     parts.index.onFailure((error) => this.fail(error))
     parts.writer.onCommit((commit) => void this.queue.addMarker(0, entryKind.commit, commit))

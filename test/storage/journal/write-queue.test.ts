@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import t from 'tap'
 import { release, retain, takeBuffer } from '../../../lib/common/buffer-pool.ts'
+import { runInPass } from '../../../lib/io/pass.ts'
 import { StallDetector } from '../../../storage/disk/stall-detector.ts'
 import { type Entry, entryKind } from '../../../storage/journal/entry.ts'
 import type { Journal } from '../../../storage/journal/journal.ts'
@@ -51,12 +52,15 @@ function setUp({ blocks }: { blocks: boolean }) {
     },
   }
   const stalls = new StallDetector(clock, keepingLogger())
-  const queue = new WriteQueue(journal as unknown as Journal, stalls, (error) => trace.note(`failure ${error.kind}`))
+  const turns = { hasBacklog: false }
+  const queue = new WriteQueue(journal as unknown as Journal, stalls, turns, (error) =>
+    trace.note(`failure ${error.kind}`),
+  )
   const [a, b] = ['a', 'b'].map((name) => ({ stored: (end: number) => trace.note(`stored ${name} ${end}`) }))
   const done = (error?: StorageError): void => trace.note(`done ${error?.message ?? 'ok'}`)
   /** Returns the calls that happen without further input. */
   const calls = (): Promise<string[]> => settle().then(() => trace.take())
-  return { queue, trace, clock, stalls, a, b, done, calls, written, direct }
+  return { queue, trace, clock, stalls, turns, a, b, done, calls, written, direct }
 }
 
 for (const blocks of booleans) {
@@ -105,6 +109,38 @@ for (const blocks of booleans) {
     t.equal(written[0]?.kind, entryKind.truncate)
   })
 }
+
+const ofLog = (log: number, bytes?: number, kind?: number): Entry => ({ ...batchOf(bytes, kind), log })
+
+// Each entry arrives in its own pass. The numbers are the entries in each write, during the turn and after it.
+for (const [name, entries, duringTurn, afterTurn, hasBacklog = false] of [
+  ['small batches of several partitions share a write', [ofLog(2), ofLog(3), ofLog(1)], [], [3]],
+  ['the batches of a single partition do not wait', [ofLog(1), ofLog(1)], [1, 1], []],
+  ['a large batch ends the wait', [ofLog(2), ofLog(3, 100_000), ofLog(4)], [2], [1]],
+  ['a direct write ends the wait', [ofLog(2), ofLog(3, 100, entryKind.reference)], [2], []],
+  ['no batch waits on an overloaded node', [ofLog(2), ofLog(3)], [1, 1], [], true],
+] as const)
+  t.test(`in one turn of the event loop, ${name}`, async (t) => {
+    const { queue, turns, calls } = setUp({ blocks: true })
+    const add = (entry: Entry) => runInPass(() => queue.addBatch({ stored() {} }, entry, 1, undefined))
+    add(ofLog(1))
+    const writes: number[] = []
+    queue.afterWrite(({ length }) => writes.push(length))
+    turns.hasBacklog = hasBacklog
+    for (const entry of entries) add(entry)
+    t.strictSame(writes.splice(0), duringTurn)
+    await calls()
+    t.strictSame(writes, afterTurn)
+  })
+
+t.test('batches from outside a pass do not wait for another turn', async (t) => {
+  const { queue, a, written } = setUp({ blocks: true })
+  for (const log of [1, 2]) {
+    queue.addBatch(a, ofLog(log), 1, undefined)
+    await Promise.resolve()
+    t.equal(written.length, log)
+  }
+})
 
 t.test('entries that are queued during a write share the next write, and a truncation caps their ends', async (t) => {
   const { queue, trace, a, b, calls } = setUp({ blocks: false })

@@ -10,7 +10,7 @@ import type { Clock, Timer } from '../../../common/deps.ts'
 import type { TransactionMarker } from '../../../common/transaction-marker.ts'
 import type { ShardTypes } from '../../coordinator/shard.ts'
 import type { MetadataDelta, MetadataImage } from '../../metadata/image.ts'
-import { Debounced } from '../debounced.ts'
+import { Debounced } from '../../../io/debounced.ts'
 import type { Partition } from '../partition.ts'
 import { CoordinatorPartition, type CoordinatorPartitionDeps } from './coordinator-partition.ts'
 

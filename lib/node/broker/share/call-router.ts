@@ -7,7 +7,7 @@ import { addTo } from '../../../common/lists.ts'
 import { delay } from '../../../io/delay.ts'
 import { DecodeError } from '../../../protocol/reader.ts'
 import { PeerError } from '../../rpc/types.ts'
-import { Debounced } from '../debounced.ts'
+import { Debounced } from '../../../io/debounced.ts'
 import type { AskNode } from '../transactions/transaction-coordinator-service.ts'
 import { type CallResult, decodeResults, emptyResult, encodeCalls, type ShareCall } from './peer-messages.ts'
 

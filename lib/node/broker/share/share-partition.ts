@@ -14,7 +14,7 @@ import {
   type Refusal,
 } from '../../coordinator/share/delivery/delivery-state.ts'
 import type { ShareKey } from '../../coordinator/share/state/share-state.ts'
-import { Debounced } from '../debounced.ts'
+import { Debounced } from '../../../io/debounced.ts'
 import type { ReadListener } from '../fetch/readers.ts'
 import type { Partition } from '../partition.ts'
 import { type Archive, type DeadLetterDeps, DeadLetterWriter } from './dead-letters.ts'

@@ -9,7 +9,7 @@ import { type Millis, type NodeId, partitionKey, type Timestamp, type TopicParti
 import type { Clock, Logger, Timer } from '../../../common/deps.ts'
 import { markReached } from '../../../common/mark.ts'
 import type { MetadataImage, PartitionImage } from '../../metadata/image.ts'
-import { Debounced } from '../debounced.ts'
+import { Debounced } from '../../../io/debounced.ts'
 import type { MarkerPartition, Markers } from './types.ts'
 
 /** Dependencies of the marker sender. */
