@@ -4,16 +4,17 @@ import { newTopicName, withCpu, type Workload, type WorkloadSettings } from './w
 
 const partitions = 12
 const applications = {
-  services: { title: 'write, receive and commit, in 6 services', instances: 6 },
-  transactions: { title: 'transactions on 3 partitions and an offset', instances: 6 },
+  services: { title: 'write, receive and commit, in 6 services', instances: 6, minJvmWarmUpSeconds: 300 },
+  transactions: { title: 'transactions on 3 partitions and an offset', instances: 6, minJvmWarmUpSeconds: 300 },
   'flushed-writes': { title: 'flushed writes from 12 producers', instances: 12, configs: { 'flush.messages': '1' } },
   topics: { title: 'create and delete a topic', instances: 1 },
 }
 
 function application(kind: string, { javaApplications: java, seconds }: WorkloadSettings): Workload {
-  const { title, instances, configs } = applications[kind]
+  const { title, instances, configs, minJvmWarmUpSeconds } = applications[kind]
   return {
     title: `${title} (Java client)`,
+    minJvmWarmUpSeconds,
     async prepare(target) {
       const topic = newTopicName()
       await createTopicOn(target, topic, partitions, configs)

@@ -80,11 +80,17 @@ const { values: options } = parseArgs({
 const partitions = Number(options.partitions)
 const nodes = Number(options.nodes)
 const readBytes = Number(options['read-megabytes']) * 1e6
+/**
+ * The workloads in the order in which they run. Each TLS workload follows its plaintext version, because later
+ * workloads create the coordinators' topics, whose idle partitions slow down Kafka.
+ */
 const allWarmWorkloads: typeof workloads = {
+  'round-trips': workloads['round-trips'],
+  'tls-round-trips': overTls(workloads['round-trips']),
+  batches: workloads['batches'],
+  'tls-batches': overTls(workloads['batches']),
   ...workloads,
   ...applicationWorkloads,
-  'tls-round-trips': overTls(workloads['round-trips']),
-  'tls-batches': overTls(workloads['batches']),
   mixed,
   'beside-gzip': (settings) => besideProducer('gzip', settings),
   'beside-zstd': (settings) => besideProducer('zstd', settings),
@@ -365,7 +371,8 @@ process.once('SIGINT', () => {
 try {
   if (warmWorkloads.some(([name]) => isPending(name))) await compareWarmClusters()
   if (coldWorkloads.some((name) => wanted.has(name)) && isPending(newClusters)) await compareNewClusters()
-  if (options.publish) publish(saved.comparisons)
+  const order = [...Object.keys(allWarmWorkloads), newClusters]
+  if (options.publish) publish(Object.fromEntries(order.map((name) => [name, saved.comparisons[name]])))
 } finally {
   printResults()
   await endAll()

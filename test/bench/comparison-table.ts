@@ -1,11 +1,12 @@
 /** Formats the results of a comparison of warm clusters as Markdown. */
 import { median, quantile } from './target.ts'
-import { type Comparison, hasConverged, type Series } from './warm-comparison.ts'
+import { type Comparison, type Series, wasWarm } from './warm-comparison.ts'
 
 export const format = (value: number): string =>
   Number.isFinite(value) ? value.toLocaleString('en-US', { maximumSignificantDigits: value < 1 ? 2 : 3 }) : '–'
 
 export function medianAndRange(values: readonly number[]): string {
+  if (!values.some(Number.isFinite)) return format(NaN)
   return `${format(median(values))} (${format(quantile(values, 0))}–${format(quantile(values, 1))})`
 }
 
@@ -34,13 +35,14 @@ function resultRows({ title, series }: Comparison): readonly (readonly string[])
   ])
 }
 
-function describeWarmUp({ warmUp, warmUpSeconds, slowDisks, failedRuns }: Series): string {
+function describeWarmUp(series: Series): string {
+  const { warmUp, warmUpSeconds, slowDisks, failedRuns } = series
   const mode =
     slowDisks.length === 0
       ? ''
       : `; only asynchronous writes in ${slowDisks.filter(Boolean).length} of ${slowDisks.length} samples`
   const repeated = failedRuns === 0 ? '' : `; ${failedRuns} failed runs were repeated`
-  const outcome = hasConverged(warmUp) ? 'converged' : 'did not converge'
+  const outcome = wasWarm(series) ? 'converged' : 'did not converge'
   return `${outcome} in ${warmUp.length} ${warmUp.length === 1 ? 'run' : 'runs'} (${warmUpSeconds.toFixed(0)} s)${mode}${repeated}`
 }
 

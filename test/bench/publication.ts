@@ -5,7 +5,7 @@ import { version } from '../../lib/common/version.ts'
 import { kafkaVersion } from './apache-kafka.ts'
 import { format, medianAndRange, ratiosOf, table, valuesOf } from './comparison-table.ts'
 import { median } from './target.ts'
-import { type Comparison, hasConverged } from './warm-comparison.ts'
+import { type Comparison, wasWarm } from './warm-comparison.ts'
 
 /** The name under which the results of new clusters are saved. */
 export const newClusters = 'new-clusters'
@@ -36,8 +36,8 @@ function tableOf(comparisons: readonly Comparison[]): string {
   const warnings = comparisons.flatMap(({ title, series }) =>
     series
       .slice(0, 2)
-      .flatMap(({ name, warmUp, failedRuns }) => [
-        ...(warmUp.length === 0 || hasConverged(warmUp) ? [] : [`${name} did not converge in "${title}".`]),
+      .flatMap(({ name, warmUp, warm, failedRuns }) => [
+        ...(warmUp.length === 0 || wasWarm({ warmUp, warm }) ? [] : [`${name} did not converge in "${title}".`]),
         ...(failedRuns === 0 ? [] : [`${name} failed in ${failedRuns} runs of "${title}", which were repeated.`]),
       ]),
   )

@@ -66,15 +66,21 @@ function isLevel(costs: readonly number[]): boolean {
   return median(costs.slice(-windowRuns)) >= (1 - tolerance) * median(costs.slice(-2 * windowRuns, -windowRuns))
 }
 
+const isCompiling = (runs: readonly Run[]): boolean =>
+  median(runs.map(({ compilerShare }) => compilerShare)) > maxCompilerShare
+
 /**
  * Returns whether the JVM has finished compiling, and the results have stopped improving. The second check must pass
  * twice, because one run can be an outlier.
  */
 export function hasConverged(trials: readonly Run[]): boolean {
   const costs = trials.map(({ cost }) => cost)
-  const isCompiling = median(trials.slice(-windowRuns).map(({ compilerShare }) => compilerShare)) > maxCompilerShare
-  return !isCompiling && isLevel(costs) && isLevel(costs.slice(0, -1))
+  return !isCompiling(trials.slice(-windowRuns)) && isLevel(costs) && isLevel(costs.slice(0, -1))
 }
+
+/** Returns whether the rounds have measured a warm cluster. A JVM can resume compiling after several quiet runs. */
+export const wasWarm = ({ warmUp, warm }: Pick<Series, 'warmUp' | 'warm'>): boolean =>
+  hasConverged(warmUp) && !isCompiling(warm)
 
 const secondsSince = (begun: number): number => (performance.now() - begun) / 1000
 
@@ -107,7 +113,43 @@ async function isDiskSlow(address: string): Promise<boolean> {
   return (await wire.request(describeStore, 0, {}).finally(() => wire.close())).isDiskSlow
 }
 
-/** Runs one workload on every cluster. */
+/** Repeats the workload on each cluster until it has converged, but at least once. */
+async function warmUpClusters(
+  entries: readonly Entry[],
+  minSeconds: (series: Series) => number,
+  deadline: number,
+): Promise<void> {
+  let improving = entries
+  do {
+    for (const entry of improving) {
+      const { series } = entry
+      const begun = performance.now()
+      series.warmUp.push(await runWithRetries(entry, `warm-up ${series.warmUp.length + 1}`))
+      series.warmUpSeconds += secondsSince(begun)
+    }
+    improving = improving.filter(
+      ({ series }) => !hasConverged(series.warmUp) || series.warmUpSeconds < minSeconds(series),
+    )
+  } while (improving.length > 0 && performance.now() < deadline)
+}
+
+/** Measures the clusters alternately, and replaces the results of any earlier rounds. */
+async function measureRounds(entries: readonly Entry[], rounds: number): Promise<void> {
+  for (const { series } of entries) series.warm.length = series.idleLoad.length = series.slowDisks.length = 0
+  for (let round = 0; round < rounds; round++) {
+    for (const entry of round % 2 === 0 ? entries : entries.toReversed()) {
+      const { series, target } = entry
+      const idlePids = entries.filter((other) => other !== entry).flatMap((other) => other.target.pids)
+      const [begun, idleBefore] = [performance.now(), cpuSeconds(idlePids)]
+      series.warm.push(await runWithRetries(entry, `round ${round + 1}`))
+      series.idleLoad.push((cpuSeconds(idlePids) - idleBefore) / secondsSince(begun))
+      if (target.name === 'Samsa' && target.clientSettings === undefined)
+        series.slowDisks.push(...(await Promise.all(target.addresses.map(isDiskSlow))))
+    }
+  }
+}
+
+/** Runs one workload on every cluster. While the time limit allows, it repeats rounds in which a JVM was compiling. */
 export async function compare(
   workload: Workload,
   targets: readonly Target[],
@@ -118,30 +160,16 @@ export async function compare(
   for (const target of targets) {
     entries.push({ target, series: newSeries(target.name), prepared: await workload.prepare(target) })
   }
-  const warmUpBegun = performance.now()
-  let improving = entries
+  const minSeconds = (series: Series): number =>
+    Math.max(minWarmUpSeconds, series.warmUp[0].compilerShare > 0 ? (workload.minJvmWarmUpSeconds ?? 0) : 0)
+  const deadline = performance.now() + 1000 * warmUpSeconds
+  let cold = entries
   do {
-    for (const entry of improving) {
-      const { series } = entry
-      const begun = performance.now()
-      series.warmUp.push(await runWithRetries(entry, `warm-up ${series.warmUp.length + 1}`))
-      series.warmUpSeconds += secondsSince(begun)
-    }
-    improving = improving.filter(
-      ({ series }) => !hasConverged(series.warmUp) || series.warmUpSeconds < minWarmUpSeconds,
-    )
-  } while (improving.length > 0 && secondsSince(warmUpBegun) < warmUpSeconds)
-  for (let round = 0; round < rounds; round++) {
-    for (const entry of round % 2 === 0 ? entries : entries.toReversed()) {
-      const { series, target } = entry
-      const idlePids = targets.filter((other) => other !== target).flatMap(({ pids }) => pids)
-      const [begun, idleBefore] = [performance.now(), cpuSeconds(idlePids)]
-      series.warm.push(await runWithRetries(entry, `round ${round + 1}`))
-      series.idleLoad.push((cpuSeconds(idlePids) - idleBefore) / secondsSince(begun))
-      if (target.name === 'Samsa' && target.clientSettings === undefined)
-        series.slowDisks.push(...(await Promise.all(target.addresses.map(isDiskSlow))))
-    }
-  }
+    for (const { series } of cold) series.warmUp.push(...series.warm)
+    await warmUpClusters(cold, minSeconds, deadline)
+    await measureRounds(entries, rounds)
+    cold = entries.filter(({ series }) => !wasWarm(series))
+  } while (cold.length > 0 && performance.now() < deadline)
   for (const { prepared } of entries) await prepared.end?.()
   return { title: workload.title, series: entries.map(({ series }) => series) }
 }

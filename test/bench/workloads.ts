@@ -23,6 +23,8 @@ export interface PreparedWorkload {
 
 export interface Workload {
   readonly title: string
+  /** The minimum warm-up time of a JVM, for a workload whose results plateau for a long time before they improve. */
+  readonly minJvmWarmUpSeconds?: number
   prepare(target: Target): Promise<PreparedWorkload> | PreparedWorkload
 }
 
