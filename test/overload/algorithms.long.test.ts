@@ -2,6 +2,7 @@
 import t from 'tap'
 import { aclKey } from '../../lib/common/acls.ts'
 import { errorCode } from '../../lib/common/errors.ts'
+import { complete } from '../../lib/common/steps.ts'
 import { createTopics } from '../../lib/protocol/schemas/19-create-topics.ts'
 import { plainFetch } from '../node/broker/plain-requests.ts'
 import { plainTopic } from '../node/controller/plain-requests.ts'
@@ -12,6 +13,7 @@ const counted = await loadCounted(
   'lib/client/api/codecs.ts',
   'lib/node/authorizer/authorizer.ts',
   'lib/node/metadata/layered-map.ts',
+  'lib/node/quorum/retried-requests.ts',
   'lib/tools/streams/program.ts',
   'lib/tools/streams/trial.ts',
   'test/node/broker/fixture.ts',
@@ -38,6 +40,20 @@ t.test('authorizing requests against 10,000 ACLs', async (t) => {
   const allows = (i) => authorizer.allows(requester, 'write', { type: 'topic', name: `team${i}.orders` })
   t.ok(allows(4), 'the first request builds the index')
   await assertCost(t, { items: 10_000, maxPerItem: 40 }, () => t.strictSame(range(10_000).filter(allows), [4]))
+})
+
+t.test('one step in correcting a resent request that has deleted 1,000 ACLs with 1,000 filters', async (t) => {
+  const filters = range(1000).map((i) => ({ principal: `User:app${i}` }))
+  const acls = filters.map((filter) => ({
+    ...filter,
+    resourceType: 'topic',
+    resourceName: '*',
+    patternType: 'literal',
+  }))
+  const [before, after] = [acls, []].map((list) => ({ security: { acls: new Map(list.entries()) } }))
+  const steps = counted.outcomeOfRetry({ kind: 'deleteAcls', filters }, { kind: 'answered' }, before, after)
+  await assertCost(t, { items: acls.length, maxPerItem: 20 }, () => steps.next())
+  t.strictSame(complete(steps).response, { deleted: acls.map((acl) => [acl]) })
 })
 
 t.test('a fetch that waits for 1,000 idle partitions', async (t) => {

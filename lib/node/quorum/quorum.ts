@@ -29,6 +29,7 @@ import { mayHaveActed, outcomeOfRetry, requestForRetry, requestWithRetries } fro
 import type { HistoryEntry, LocalQuorumStatus, MetadataListener, Quorum } from './types.ts'
 import { lacksCommitted } from './fork-proof.ts'
 import { isFromClient } from './request-kinds.ts'
+import { complete } from '../../common/steps.ts'
 import type { Turns } from '../../io/turns.ts'
 
 /** Options that are fixed at startup. */
@@ -322,12 +323,18 @@ export class ClusterQuorum implements NodeQuorum {
       outcome.endOffset,
       isShort ? Math.min(this.#remainingMs(pending), shortReplayMs) : this.#remainingMs(pending),
     )
-    const final: RequestOutcome = pending.mayHaveApplied
-      ? outcomeOfRetry(pending.request, outcome, pending.before, this.image, pending.earlier)
-      : outcome
+    const final: RequestOutcome = pending.mayHaveApplied ? await this.#correctRetry(pending, outcome) : outcome
     if (final.kind === 'refused') throw final.error
     // TypeScript cannot correlate the kind of the request with the type of the response.
     return final.kind === 'answered' ? { response: final.response as ControllerResponse<R> } : undefined
+  }
+
+  #correctRetry(
+    { request, before, earlier }: PendingRequest<ControllerRequest>,
+    outcome: RequestOutcome,
+  ): RequestOutcome | Promise<RequestOutcome> {
+    const steps = outcomeOfRetry(request, outcome, before, this.image, earlier)
+    return isFromClient(request) ? this.#deps.turns.complete(clientWork, steps) : complete(steps)
   }
 
   /**

@@ -7,6 +7,7 @@ import { unreachable } from '../../common/assert.ts'
 import type { ErrorName } from '../../common/errors.ts'
 import type { Millis } from '../../common/ids.ts'
 import type { Clock, Random, Timer } from '../../common/deps.ts'
+import { mapSteps, type Steps } from '../../common/steps.ts'
 import { createdBefore } from '../controller/create-topics.ts'
 import { isReassigning, originalReplicas } from '../controller/reassignment.ts'
 import type { ItemError } from '../controller/item-error.ts'
@@ -80,13 +81,13 @@ export function requestForRetry<R extends ControllerRequest>(request: R, random:
  * that includes everything that the outcome depends on. `earlier` lists the attempts that `requestForRetry` has
  * replaced.
  */
-export function outcomeOfRetry(
+export function* outcomeOfRetry(
   request: ControllerRequest,
   outcome: RequestOutcome,
   before: MetadataImage,
   after: MetadataImage,
   earlier: readonly ControllerRequest[] = [],
-): RequestOutcome {
+): Steps<RequestOutcome> {
   if (outcome.kind === 'refused') {
     const { endOffset } = outcome
     return isDone(request, outcome.error.error, after) ? { kind: 'answered', response: {}, endOffset } : outcome
@@ -94,8 +95,8 @@ export function outcomeOfRetry(
   if (outcome.kind !== 'answered') return outcome
   const response =
     request.kind === 'createTopics'
-      ? topicsCreated(earlier, outcome.response as ControllerResponses['createTopics'], after)
-      : itemsDone(request, outcome.response, before, after)
+      ? yield* topicsCreated(earlier, outcome.response as ControllerResponses['createTopics'], after)
+      : yield* itemsDone(request, outcome.response, before, after)
   return response === undefined ? outcome : { ...outcome, response }
 }
 
@@ -119,15 +120,14 @@ function isDone(request: ControllerRequest, error: string, after: MetadataImage)
 }
 
 /** Corrects the response for topics that an earlier attempt has created, which are recognized by their ids. */
-function topicsCreated(
+function* topicsCreated(
   earlier: readonly ControllerRequest[],
   { topics }: ControllerResponses['createTopics'],
   after: MetadataImage,
-): ControllerResponses['createTopics'] {
+): Steps<ControllerResponses['createTopics']> {
   const attempted = earlier.flatMap((request) => (request.kind === 'createTopics' ? request.topics : []))
-  const created = new Map(
-    attempted.flatMap((topic) => createdBefore(after, topic) ?? []).map((result) => [result.name, result]),
-  )
+  const results = yield* mapSteps(attempted, (topic) => createdBefore(after, topic) ?? [])
+  const created = new Map(results.flat().map((result) => [result.name, result]))
   return {
     topics: topics.map((topic) =>
       topic.failed?.error === 'TOPIC_ALREADY_EXISTS' ? (created.get(topic.name) ?? topic) : topic,
@@ -138,16 +138,16 @@ function topicsCreated(
 /**
  * Corrects the response for items that the first attempt completed. Returns undefined if there is nothing to correct.
  */
-function itemsDone(
+function* itemsDone(
   request: ControllerRequest,
   response: ControllerResponses[ControllerRequest['kind']],
   before: MetadataImage,
   after: MetadataImage,
-): ControllerResponses[ControllerRequest['kind']] | undefined {
+): Steps<ControllerResponses[ControllerRequest['kind']] | undefined> {
   switch (request.kind) {
     case 'deleteTopics': {
       const { topics } = response as ControllerResponses['deleteTopics']
-      return { topics: corrected('UNKNOWN_TOPIC_ID', topics, ({ topicId }) => before.topicsById.has(topicId)) }
+      return { topics: yield* corrected('UNKNOWN_TOPIC_ID', topics, ({ topicId }) => before.topicsById.has(topicId)) }
     }
     case 'createPartitions': {
       const { topics } = response as ControllerResponses['createPartitions']
@@ -155,7 +155,7 @@ function itemsDone(
       const countIn = (image: MetadataImage, name: string) => image.topicsByName.get(name)?.partitions.length ?? 0
       const hasGrown = ({ name }: { readonly name: string }): boolean =>
         countIn(after, name) === requestedCounts.get(name) && countIn(before, name) < countIn(after, name)
-      return { topics: corrected('INVALID_PARTITIONS', topics, hasGrown) }
+      return { topics: yield* corrected('INVALID_PARTITIONS', topics, hasGrown) }
     }
     case 'alterPartitionReassignments': {
       const { partitions } = response as ControllerResponses['alterPartitionReassignments']
@@ -163,17 +163,17 @@ function itemsDone(
         const [old, now] = [partitionOf(before, requested), partitionOf(after, requested)]
         return old !== undefined && isReassigning(old) && originalReplicas(old).join() === now?.replicas.join()
       }
-      return { partitions: corrected('NO_REASSIGNMENT_IN_PROGRESS', partitions, isCancelled) }
+      return { partitions: yield* corrected('NO_REASSIGNMENT_IN_PROGRESS', partitions, isCancelled) }
     }
     case 'electLeaders': {
       const { partitions } = response as ControllerResponses['electLeaders']
       const isElected = (requested: NamedPartition): boolean =>
         partitionOf(before, requested)?.leader !== partitionOf(after, requested)?.leader
-      return { partitions: corrected('ELECTION_NOT_NEEDED', partitions, isElected) }
+      return { partitions: yield* corrected('ELECTION_NOT_NEEDED', partitions, isElected) }
     }
     case 'deleteAcls': {
       const gone = [...before.security.acls].filter(([key]) => !after.security.acls.has(key)).map(([, acl]) => acl)
-      return { deleted: request.filters.map((filter) => gone.filter((acl) => matchesFilter(filter, acl))) }
+      return { deleted: yield* mapSteps(request.filters, (filter) => gone.filter((acl) => matchesFilter(filter, acl))) }
     }
     case 'alterCredentials': {
       const { users } = response as ControllerResponses['alterCredentials']
@@ -182,7 +182,7 @@ function itemsDone(
           .filter(({ user, mechanism }) => before.security.credentials.has(credentialKey(user, mechanism)))
           .map(({ user }) => user),
       )
-      return { users: corrected('RESOURCE_NOT_FOUND', users, ({ user }) => had.has(user)) }
+      return { users: yield* corrected('RESOURCE_NOT_FOUND', users, ({ user }) => had.has(user)) }
     }
     default:
       return undefined
@@ -203,8 +203,10 @@ function corrected<T extends { readonly failed?: ItemError | undefined }>(
   error: ErrorName,
   items: readonly T[],
   isDone: (item: T) => boolean,
-): readonly T[] {
-  return items.map((item) => (item.failed?.error === error && isDone(item) ? { ...item, failed: undefined } : item))
+): Steps<readonly T[]> {
+  return mapSteps(items, (item) =>
+    item.failed?.error === error && isDone(item) ? { ...item, failed: undefined } : item,
+  )
 }
 
 /** Whether a request may have taken effect although it has failed. */

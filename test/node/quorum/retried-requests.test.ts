@@ -2,6 +2,7 @@
 import { deepStrictEqual } from 'node:assert'
 import t from 'tap'
 import { ApiError } from '../../../lib/common/errors.ts'
+import { complete } from '../../../lib/common/steps.ts'
 import type { DecidedRequest } from '../../../lib/node/controller/requests.ts'
 import type { RequestOutcome } from '../../../lib/node/quorum/controller-codec.ts'
 import { outcomeOfRetry, requestWithRetries } from '../../../lib/node/quorum/retried-requests.ts'
@@ -13,6 +14,8 @@ import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { Cluster } from '../controller/cluster.ts'
 import { watch } from './fake-replica.ts'
 import { create } from './quorum-world.ts'
+
+const corrected = (...args) => complete(outcomeOfRetry(...args))
 
 function outcomeOf(cluster: Cluster, request: DecidedRequest): RequestOutcome {
   const { endOffset } = cluster.image
@@ -55,7 +58,7 @@ for (const request of requests)
     t.equal(first.kind, 'answered')
     const again = outcomeOf(on, request)
     t.strictNotSame(again, { ...first, endOffset: on.image.endOffset }, 'by itself, the retry fails')
-    assertMatch(t, outcomeOfRetry(request, again, before, on.image), {
+    assertMatch(t, corrected(request, again, before, on.image), {
       kind: 'answered',
       response: first.kind === 'answered' ? first.response : {},
     })
@@ -66,7 +69,7 @@ t.test('a retried controller request keeps its error if the first attempt did no
   const on = cluster()
   on.do(reassign(null))
   const before = on.image
-  assertMatch(t, outcomeOfRetry(reassign(null), outcomeOf(on, reassign(null)), before, on.image), {
+  assertMatch(t, corrected(reassign(null), outcomeOf(on, reassign(null)), before, on.image), {
     response: { partitions: [{ failed: { error: 'NO_REASSIGNMENT_IN_PROGRESS' } }] },
   })
   t.end()
@@ -80,7 +83,7 @@ t.test('a rejected retry of a voter change succeeds only if the rejection shows 
       const rejection: RequestOutcome = { kind: 'refused', error: new ApiError(name), endOffset: 1 }
       t.strictSame(
         (['addVoter', 'removeVoter'] as const).map(
-          (kind) => outcomeOfRetry({ kind, voter }, rejection, image, image).kind === 'answered',
+          (kind) => corrected({ kind, voter }, rejection, image, image).kind === 'answered',
         ),
         [name === 'DUPLICATE_VOTER' && image.voters.voters.includes(voter), name === 'VOTER_NOT_FOUND'],
       )
@@ -111,7 +114,7 @@ t.test('an error of a retry is cleared only if it is the expected one and the me
     const [request, field, error, before, after, isDone] = row
     const item = { name: 'a', topic: 'a', partition: 0, failed: { error: isExpected ? error : 'INVALID_REQUEST' } }
     deepStrictEqual(
-      outcomeOfRetry(request, answered({ [field]: [item] }), before, after),
+      corrected(request, answered({ [field]: [item] }), before, after),
       answered({ [field]: [isDone && isExpected ? { ...item, failed: undefined } : item] }),
     )
   })
@@ -130,7 +133,7 @@ t.test('all other outcomes of a retry are kept', async (t) => {
     [creation, answered({ topics: [{ name: 'b', failed: { error: 'POLICY_VIOLATION' } }] })],
   ]
   for (const [request, outcome] of cases)
-    t.strictSame(outcomeOfRetry(request, outcome, on.image, on.image, [request]), outcome)
+    t.strictSame(corrected(request, outcome, on.image, on.image, [request]), outcome)
 })
 
 t.test('a retried deletion of ACLs or credentials reports what the first attempt has deleted', async (t) => {
@@ -151,13 +154,13 @@ t.test('a retried deletion of ACLs or credentials reports what the first attempt
   const before = on.image
   const retry = (request) => {
     on.do(request)
-    return outcomeOfRetry(request, outcomeOf(on, request), before, on.image).response
+    return corrected(request, outcomeOf(on, request), before, on.image).response
   }
   const deletion = { kind: 'deleteAcls', filters: [{ principal: 'User:b' }, { principal: 'User:a' }] }
   assertMatch(t, retry(deletion), { deleted: [[acls[1]], [acls[0]]] })
   assertMatch(
     t,
-    outcomeOfRetry({ ...deletion, filters: [{}] }, answered({}), before, on.image).response,
+    corrected({ ...deletion, filters: [{}] }, answered({}), before, on.image).response,
     { deleted: [[acls[0], acls[1]]] },
     'an ACL that still exists is not reported',
   )
