@@ -81,9 +81,9 @@ async function read(way: Way, topic: string, bytes: number): Promise<void> {
 
 /** Returns the CPU time of the longest turn of the node's event loop during `work`, in ms. */
 async function longestHold(work: () => Promise<void>): Promise<number> {
-  meter.takeLongest()
+  meter.take()
   await work()
-  return meter.takeLongest()
+  return meter.take().longest
 }
 
 const figures = new Map<string, number[]>()

@@ -172,7 +172,7 @@ export async function fuzzNode(t: Test, seed: number, measure: 'operations' | 't
     `${tally.sent} frames in ${((performance.now() - begun) / 1000).toFixed(1)} s: ${JSON.stringify({ ...tally, deletions: [...tally.deletions] })}, slowest ping ${slowestPing.toFixed(0)} ms`,
   )
   t.equal(node.child.ending(), undefined, `the node is still running ${node.child.stderr().slice(-2000)}`)
-  const longest = meter.takeLongest()
+  const { longest } = meter.take()
   const megabytes = await retainedMegabytes(node.pid)
   t.ok(megabytes < memoryLimitMegabytes, `memory stays below ${memoryLimitMegabytes} MB (${megabytes.toFixed(0)})`)
   await worksForRealClient(node.address)

@@ -94,7 +94,7 @@ export const steps = {
   ...deletionSteps,
 }
 
-/** Runs the steps, and yields the longest turn of each, with the work that the nodes have last blamed in their logs. */
+/** Runs the steps, and yields what the meter has measured during each. */
 export async function* measureSteps(turnMeter: TurnMeter, configs = {}) {
   meter = turnMeter
   processes = await startCluster({
@@ -112,8 +112,7 @@ export async function* measureSteps(turnMeter: TurnMeter, configs = {}) {
     for (const { pid } of processes.nodes) meter.watch(pid)
     for (const [name, step] of Object.entries(steps)) {
       await step(cluster)
-      const causes = () => processes.nodes.map(({ log }) => log.match(/^.*event loop was blocked.*/gm)?.slice(-3))
-      yield { name, longest: meter.takeLongest(), causes }
+      yield { name, ...meter.take() }
     }
   } finally {
     cluster.close()

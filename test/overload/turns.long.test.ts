@@ -26,12 +26,10 @@ t.test(`no request or job performs more than ${maxOperations} operations in one 
   const meter = await startTurnMeter('operations')
   t.teardown(() => meter.close())
   let hasMeasured = false
-  for await (const { name, longest, causes } of measureSteps(meter, patientDetectors)) {
+  for await (const { name, longest, stacks } of measureSteps(meter, patientDetectors)) {
     hasMeasured ||= longest > 0
-    // A step may overlap with background work of an earlier one, so a failure shows which work the nodes blame.
-    t.ok(longest <= maxOperations, `${name}: ${longest || 'few'} operations`, {
-      causes: longest > maxOperations && causes(),
-    })
+    // A step may overlap with background work of an earlier one, so a failure shows which code was running.
+    t.ok(longest <= maxOperations, `${name}: ${longest || 'few'} operations`, { stacks })
   }
   t.ok(hasMeasured, 'the nodes have reported their turns')
 })

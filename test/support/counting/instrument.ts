@@ -6,8 +6,11 @@
  */
 import ts from 'typescript'
 
-/** Defines the counter of the process, if this is its first instrumented file. */
-const prelude = `var __counter = (globalThis.operationCounter ??= new Float64Array(1));
+/** Defines the counter of the process, if this is its first instrumented file. The second element is a limit. */
+const prelude = `var __counter = (globalThis.operationCounter ??= Float64Array.of(0, Infinity));
+function __count() {
+  if (++__counter[0] > __counter[1]) globalThis.onOperationLimit();
+}
 function __elements(value) {
   if (Array.isArray(value)) __counter[0] += value.length / 8;
   else if (value instanceof Map || value instanceof Set) __counter[0] += value.size / 8;
@@ -40,8 +43,8 @@ export function instrument(code: string): string {
     const { parent } = node
     const isBody = ts.isIterationStatement(parent, false) ? parent.statement === node : parent.body === node
     const wrappers = []
-    if (isBody && ts.isBlock(node)) insert(node.getStart() + 1, '__counter[0]++;')
-    else if (isBody) wrappers.push(ts.isArrowFunction(parent) ? ['(__counter[0]++, ', ')'] : ['{__counter[0]++; ', '}'])
+    if (isBody && ts.isBlock(node)) insert(node.getStart() + 1, '__count();')
+    else if (isBody) wrappers.push(ts.isArrowFunction(parent) ? ['(__count(), ', ')'] : ['{__count(); ', '}'])
     if (collections.add(collectionOf(node)).has(node)) wrappers.push([' __elements(', ')'])
     for (const [before] of wrappers) insert(node.getStart(), before)
     ts.forEachChild(node, visit)

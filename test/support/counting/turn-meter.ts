@@ -9,7 +9,7 @@ export type TurnMeter = Awaited<ReturnType<typeof startTurnMeter>>
 
 export async function startTurnMeter(measure: 'operations' | 'times') {
   const folder = await temporaryFolder()
-  // Each line has a pid, and either the size of a turn or a change of the watched processes.
+  // Each line has a pid, and the size of a turn, a sampled stack or a change of the watched processes.
   const file = (process.env['TURNS_FILE'] = join(folder, 'turns'))
   writeFileSync(file, '')
   const watched = new Set<string>()
@@ -22,17 +22,22 @@ export async function startTurnMeter(measure: 'operations' | 'times') {
     },
     watch: (pid: number) => appendFileSync(file, `${pid} watch\n`),
     ignore: (pid: number) => appendFileSync(file, `${pid} ignore\n`),
-    /** Returns the longest turn of the watched processes since the previous call, or 0 if all were short. */
-    takeLongest(): number {
+    /**
+     * Returns the longest turn of the watched processes since the previous call, or 0 if all were short, and the stacks
+     * that counted nodes have sampled in very long turns.
+     */
+    take(): { longest: number; stacks: string[] } {
       const lines = readFileSync(file, 'utf8').split('\n').slice(readLines, -1)
       readLines += lines.length
       let longest = 0
-      for (const [pid, value] of lines.map((line) => line.split(' '))) {
+      const stacks = new Set<string>()
+      for (const [pid, value, ...stack] of lines.map((line) => line.split(' '))) {
         if (value === 'watch') watched.add(pid)
         else if (value === 'ignore') watched.delete(pid)
+        else if (watched.has(pid) && value === 'at') stacks.add(stack.join(' '))
         else if (watched.has(pid)) longest = Math.max(longest, Number(value))
       }
-      return longest
+      return { longest, stacks: [...stacks] }
     },
     close: () => removeFolder(folder),
   }
