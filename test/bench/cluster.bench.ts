@@ -80,10 +80,7 @@ const { values: options } = parseArgs({
 const partitions = Number(options.partitions)
 const nodes = Number(options.nodes)
 const readBytes = Number(options['read-megabytes']) * 1e6
-/**
- * The workloads in the order in which they run. Each TLS workload follows its plaintext version, because later
- * workloads create the coordinators' topics, whose idle partitions slow down Kafka.
- */
+/** The workloads in the order in which they run. */
 const allWarmWorkloads: typeof workloads = {
   'round-trips': workloads['round-trips'],
   'tls-round-trips': overTls(workloads['round-trips']),
@@ -327,19 +324,22 @@ async function compareWarmClusters(): Promise<void> {
   // A new JVM keeps compiling for a while, which would starve the first run on the other cluster.
   await settledCpuSeconds(clusters.flatMap(({ pids }) => pids))
   let secondsLeft = 60 * Number(options['warm-up-minutes'])
-  for (const [index, [name, create]] of warmWorkloads.entries()) {
+  for (const [index, [name]] of warmWorkloads.entries()) {
     if (name === (storeBefore ?? warmWorkloads[0][0]))
       for (const cluster of clusters) await storeHistory(cluster, Number(options['stored-gigabytes']))
     if (!isPending(name)) continue
+    // If TLS and plaintext had separate rounds, a change in the machine's speed could make TLS appear faster.
+    const group = warmWorkloads.filter(([other]) => [name, `tls-${name}`].includes(other))
     // An early workload may use more than an equal share, because it also warms up code that the later ones need.
-    const warmUpSeconds = secondsLeft * Math.min(1, 2.5 / (warmWorkloads.length - index))
-    const comparison = await compare(create(settings), clusters, {
+    const warmUpSeconds = secondsLeft * Math.min(1, (2.5 * group.length) / (warmWorkloads.length - index))
+    const created = group.map(([, create]) => create(settings))
+    const comparisons = await compare(created, clusters, {
       rounds: Number(options.rounds),
       warmUpSeconds,
       minWarmUpSeconds: Number(options['min-warm-up-seconds']),
     })
-    saved.add(name, comparison)
-    for (const series of comparison.series) secondsLeft -= series.warmUpSeconds
+    for (const [at, [member]] of group.entries()) saved.add(member, comparisons[at])
+    for (const series of comparisons.flatMap((comparison) => comparison.series)) secondsLeft -= series.warmUpSeconds
   }
   await endAll()
 }

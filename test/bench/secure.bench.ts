@@ -68,7 +68,7 @@ try {
   const warmUpSeconds = Number(options['warm-up-seconds'])
   const schedule = { rounds: Number(options.rounds), warmUpSeconds, minWarmUpSeconds: 0 }
   const comparisons: Comparison[] = []
-  for (const one of workloads) comparisons.push(await compare(one, targets, schedule))
+  for (const one of workloads) comparisons.push(...(await compare([one], targets, schedule)))
   console.log(formatComparisons(comparisons))
 } finally {
   for (const cleanUp of cleanups) await cleanUp()

@@ -35,6 +35,6 @@ export function overTls(create: (settings: WorkloadSettings) => Workload): (sett
       write: (target, ...rest) => client.write({ ...target, ...target.tls }, ...rest),
       writeOneAtATime: (target, ...rest) => client.writeOneAtATime({ ...target, ...target.tls }, ...rest),
     }
-    return create({ ...settings, client: secure })
+    return { ...create({ ...settings, client: secure }), minJvmWarmUpSeconds: 180 }
   }
 }

@@ -49,6 +49,7 @@ export interface Schedule {
 }
 
 interface Entry {
+  readonly workload: Workload
   readonly target: Target
   readonly series: Series
   readonly prepared: PreparedWorkload
@@ -116,7 +117,7 @@ async function isDiskSlow(address: string): Promise<boolean> {
 /** Repeats the workload on each cluster until it has converged, but at least once. */
 async function warmUpClusters(
   entries: readonly Entry[],
-  minSeconds: (series: Series) => number,
+  minSeconds: (entry: Entry) => number,
   deadline: number,
 ): Promise<void> {
   let improving = entries
@@ -128,7 +129,7 @@ async function warmUpClusters(
       series.warmUpSeconds += secondsSince(begun)
     }
     improving = improving.filter(
-      ({ series }) => !hasConverged(series.warmUp) || series.warmUpSeconds < minSeconds(series),
+      (entry) => !hasConverged(entry.series.warmUp) || entry.series.warmUpSeconds < minSeconds(entry),
     )
   } while (improving.length > 0 && performance.now() < deadline)
 }
@@ -139,7 +140,7 @@ async function measureRounds(entries: readonly Entry[], rounds: number): Promise
   for (let round = 0; round < rounds; round++) {
     for (const entry of round % 2 === 0 ? entries : entries.toReversed()) {
       const { series, target } = entry
-      const idlePids = entries.filter((other) => other !== entry).flatMap((other) => other.target.pids)
+      const idlePids = [...new Set(entries.flatMap((other) => (other.target === target ? [] : other.target.pids)))]
       const [begun, idleBefore] = [performance.now(), cpuSeconds(idlePids)]
       series.warm.push(await runWithRetries(entry, `round ${round + 1}`))
       series.idleLoad.push((cpuSeconds(idlePids) - idleBefore) / secondsSince(begun))
@@ -149,18 +150,21 @@ async function measureRounds(entries: readonly Entry[], rounds: number): Promise
   }
 }
 
-/** Runs one workload on every cluster. While the time limit allows, it repeats rounds in which a JVM was compiling. */
+/**
+ * Runs the workloads on every cluster. They share their rounds, so their results are also comparable with each other.
+ * While the time limit allows, rounds in which a JVM was compiling are repeated.
+ */
 export async function compare(
-  workload: Workload,
+  workloads: readonly Workload[],
   targets: readonly Target[],
   { rounds, warmUpSeconds, minWarmUpSeconds }: Schedule,
-): Promise<Comparison> {
-  console.error(workload.title)
+): Promise<Comparison[]> {
+  console.error(workloads.map(({ title }) => title).join(', alternating with '))
   const entries: Entry[] = []
-  for (const target of targets) {
-    entries.push({ target, series: newSeries(target.name), prepared: await workload.prepare(target) })
-  }
-  const minSeconds = (series: Series): number =>
+  for (const workload of workloads)
+    for (const target of targets)
+      entries.push({ workload, target, series: newSeries(target.name), prepared: await workload.prepare(target) })
+  const minSeconds = ({ workload, series }: Entry): number =>
     Math.max(minWarmUpSeconds, series.warmUp[0].compilerShare > 0 ? (workload.minJvmWarmUpSeconds ?? 0) : 0)
   const deadline = performance.now() + 1000 * warmUpSeconds
   let cold = entries
@@ -171,5 +175,8 @@ export async function compare(
     cold = entries.filter(({ series }) => !wasWarm(series))
   } while (cold.length > 0 && performance.now() < deadline)
   for (const { prepared } of entries) await prepared.end?.()
-  return { title: workload.title, series: entries.map(({ series }) => series) }
+  return workloads.map((workload) => ({
+    title: workload.title,
+    series: entries.filter((entry) => entry.workload === workload).map(({ series }) => series),
+  }))
 }
