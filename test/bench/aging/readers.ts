@@ -68,7 +68,7 @@ export async function readers(): Promise<string> {
   const controllerPort = await freePort()
   const { port, set } = await listeners(controllerPort)
   // Compaction would remove the offsets that the coordinator is meant to read.
-  const cleanup = { 'log.retention.check.interval.ms': 1000, 'log.cleaner.backoff.ms': 3_600_000 }
+  const cleanup = { 'log.retention.check.interval.ms': 1000, 'log.cleaner.enable': false }
   return Probe.with({ port, set: { ...set, ...cleanup } }, async (probe) => {
     await using admin = new Admin({ bootstrapServers: probe.node.address })
     await probe.create({ quiet: 1, committed: 100, busy: 4 }, { 'segment.bytes': '8000000' })
