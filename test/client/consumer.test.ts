@@ -220,6 +220,21 @@ t.test('the consumer stops fetching while its buffer is full', async (t) => {
   consumer.close()
 })
 
+t.test('the consumer resumes fetching before its full buffer is empty', async (t) => {
+  const { fake, logs, consumer } = setup(1, 1, { maxBufferedBytes: 2000 })
+  fill(logs[0], 200, 10)
+  consumer.assign([{ topic: 't', partition: 0, offset: 0 }])
+  const settledFetches = async () => {
+    await new Promise((resolve) => void fake.clock.after(10_000, () => resolve(undefined)))
+    return fake.requests.filter(({ api }) => api === 'Fetch').length
+  }
+  const before = await settledFetches()
+  // Ten batches are smaller than the buffer.
+  await take(consumer, 100)
+  t.ok((await settledFetches()) > before)
+  consumer.close()
+})
+
 t.test('a lagging consumer does not retain batches that it has delivered', async (t) => {
   const { fake, logs, consumer } = setup(1, 1)
   fill(logs[0], 10, 1)

@@ -4,6 +4,8 @@ import { aclKey } from '../../lib/common/acls.ts'
 import { errorCode } from '../../lib/common/errors.ts'
 import { complete } from '../../lib/common/steps.ts'
 import { createTopics } from '../../lib/protocol/schemas/19-create-topics.ts'
+import { buildBatch } from '../../lib/protocol/records/batch-builder.ts'
+import { FakeCluster } from '../client/fake-cluster.ts'
 import { plainFetch } from '../node/broker/plain-requests.ts'
 import { plainTopic } from '../node/controller/plain-requests.ts'
 import { countOperations, loadCounted } from '../support/counting/operations.ts'
@@ -11,6 +13,7 @@ import { range } from '../support/range.ts'
 
 const counted = await loadCounted(
   'lib/client/api/codecs.ts',
+  'lib/client/consumer/fetcher.ts',
   'lib/node/authorizer/authorizer.ts',
   'lib/node/metadata/layered-map.ts',
   'lib/node/quorum/retried-requests.ts',
@@ -72,6 +75,20 @@ t.test('a fetch that waits for 1,000 idle partitions', async (t) => {
     }
   })
 })
+
+for (const method of ['next', 'nextStream', 'nextBatch', 'nextBatches'])
+  t.test(`consuming a batch from each of 2,000 partitions with ${method}`, async (t) => {
+    const fake = new FakeCluster(1)
+    for (const log of fake.addTopic('t', 2000)) log.batches.push(buildBatch([{ value: null, timestamp: 1 }]))
+    const consumer = new counted.Fetcher(fake.client())
+    t.teardown(() => consumer.close())
+    const partitions = []
+    await assertCost(t, { items: 2000, maxPerItem: 300 }, async () => {
+      consumer.assign(range(2000).map((partition) => ({ topic: 't', partition, offset: 0 })))
+      while (partitions.length < 2000) partitions.push([await consumer[method]()].flat()[0].partition)
+    })
+    t.strictSame(partitions, range(2000))
+  })
 
 t.test('creating 1,000 topics in separate requests, and fencing a broker of their 10,000 partitions', async (t) => {
   const cluster = new counted.Cluster(

@@ -67,6 +67,8 @@ export class Fetcher {
   #hasCodecs = false
   /** Whether the application reads partitions concurrently, in which case each gets only its share of the buffer. */
   #isShared = false
+  /** Whether fetching has stopped because the buffer was full. */
+  #wasFull = false
   #isStarting = false
   #startAgain = false
   #timer: Timer | undefined
@@ -180,7 +182,7 @@ export class Fetcher {
         await Promise.race([this.#preparation.run(first), new Promise<void>((resolve) => (this.#waiting = resolve))])
       } else {
         this.#buffer.take(first)
-        this.#fetchMore()
+        this.#refill()
         return first
       }
     }
@@ -193,7 +195,7 @@ export class Fetcher {
       const batch = this.#buffer.first()
       if (batch !== undefined) {
         this.#buffer.take(batch)
-        this.#fetchMore()
+        this.#refill()
         return batch
       }
       await this.#waitForMore()
@@ -207,7 +209,7 @@ export class Fetcher {
       const first = this.#buffer.first()
       if (first !== undefined) {
         const batches = this.#buffer.takeAll(first)
-        this.#fetchMore()
+        this.#refill()
         return batches
       }
       await this.#waitForMore()
@@ -235,6 +237,11 @@ export class Fetcher {
     waiting?.()
   }
 
+  /** Starts the fetches that were waiting for buffer space. A scan of all partitions for each batch would be slow. */
+  #refill(): void {
+    if (this.#wasFull || this.#isShared) this.#fetchMore()
+  }
+
   /** Fetches from every broker without a pending fetch, unless the buffer is full. */
   #fetchMore(): void {
     if (this.#isStarting) {
@@ -242,7 +249,8 @@ export class Fetcher {
       return
     }
     if (this.#closed || this.#failure !== undefined) return
-    if (!this.#isShared && this.#buffer.bytes >= this.#options.maxBufferedBytes) return
+    this.#wasFull = !this.#isShared && this.#buffer.bytes >= this.#options.maxBufferedBytes
+    if (this.#wasFull) return
     this.#isStarting = true
     void this.#startFetches()
       .catch((error: unknown) => this.#fail(error))
