@@ -235,6 +235,28 @@ t.test('the consumer resumes fetching before its full buffer is empty', async (t
   consumer.close()
 })
 
+t.test('a concurrent consumer refills a partition before it is empty, while another one is blocked', async (t) => {
+  const { fake, logs, consumer } = setup(1, 2, { maxBufferedBytes: 4000 })
+  t.teardown(() => consumer.close())
+  for (const log of logs) fill(log, 200, 10)
+  consumer.assign(range(2).map((partition) => ({ topic: 't', partition, offset: 0 })))
+  const choice = { accepts: ({ partition }) => partition === 1, isOver: () => false }
+  const offsets = []
+  const fetchesAfter = async (batches) => {
+    while (offsets.length < batches) offsets.push((await consumer.next(choice)).nextOffset)
+    await new Promise((resolve) => void fake.clock.after(10_000, () => resolve(undefined)))
+    return fake.requests.filter(({ api }) => api === 'Fetch').length
+  }
+  const whenFull = await fetchesAfter(1)
+  t.equal(await fetchesAfter(1), whenFull, 'both partitions have used their shares of the buffer')
+  t.ok((await fetchesAfter(10)) > whenFull)
+  await fetchesAfter(200)
+  t.strictSame(
+    offsets,
+    range(200).map((batch) => 10 * (batch + 1)),
+  )
+})
+
 t.test('a lagging consumer does not retain batches that it has delivered', async (t) => {
   const { fake, logs, consumer } = setup(1, 1)
   fill(logs[0], 10, 1)

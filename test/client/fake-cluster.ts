@@ -33,6 +33,7 @@ export interface FakePartition {
   leader: number
   leaderEpoch?: number
   readonly batches: Buffer[]
+  batchesPerFetch?: number
   startOffset: number
   /** Producer state for validating sequence numbers. */
   readonly producers: Map<
@@ -258,7 +259,9 @@ export class FakeCluster {
         if (typeof partition === 'string') return fetchError(index, partition)
         const end = endOffset(partition)
         if (fetchOffset < partition.startOffset || fetchOffset > end) return fetchError(index, 'OFFSET_OUT_OF_RANGE')
-        const records = partition.batches.filter((batch) => nextOffset(batch) > fetchOffset).slice(0, 2)
+        const records = partition.batches
+          .filter((batch) => nextOffset(batch) > fetchOffset)
+          .slice(0, partition.batchesPerFetch ?? 2)
         return {
           partitionIndex: index,
           errorCode: 0,

@@ -90,6 +90,34 @@ for (const method of ['next', 'nextStream', 'nextBatch', 'nextBatches'])
     t.strictSame(partitions, range(2000))
   })
 
+for (const active of [1, 2000])
+  t.test(`consuming 2,000 batches concurrently from ${active} of 2,000 partitions`, async (t) => {
+    const fake = new FakeCluster(1)
+    const logs = fake.addTopic('t', 2000)
+    logs[0].batchesPerFetch = Infinity
+    const expected = range(2000).map((i) => [i % active, Math.floor(i / active)])
+    for (const [partition, baseOffset] of expected)
+      logs[partition].batches.push(buildBatch([{ value: null, timestamp: 1 }], { baseOffset }))
+    const consumer = new counted.Fetcher(fake.client())
+    t.teardown(() => consumer.close())
+    const consumed = []
+    let busy
+    const choice = { accepts: ({ partition }) => partition !== busy, isOver: () => false }
+    await assertCost(t, { items: 2000, maxPerItem: 600 }, async () => {
+      consumer.assign(range(2000).map((partition) => ({ topic: 't', partition, offset: 0 })))
+      while (consumed.length < 2000) {
+        // The application asks for the next chunk before it has finished the previous one.
+        const next = consumer.next(choice)
+        busy = undefined
+        consumer.chooseAgain()
+        const { partition, nextOffset } = await next
+        consumed.push([partition, nextOffset - 1])
+        busy = partition
+      }
+    })
+    t.strictSame(consumed, expected)
+  })
+
 t.test('creating 1,000 topics in separate requests, and fencing a broker of their 10,000 partitions', async (t) => {
   const cluster = new counted.Cluster(
     ['a', 'b', 'c'].map((rack, i) => ({ id: i + 1, rack })),

@@ -5,7 +5,7 @@
  */
 import { backoffMs } from '../../common/backoff.ts'
 import { errorName } from '../../common/errors.ts'
-import { type LeaderEpoch, type Millis, type NodeId, type Offset, zeroUuid } from '../../common/ids.ts'
+import { type Millis, type NodeId, type Offset, zeroUuid } from '../../common/ids.ts'
 import { nextOffset, partitionLeaderEpoch } from '../../common/record-batch.ts'
 import type { Timer } from '../../common/deps.ts'
 import { addTo } from '../../common/lists.ts'
@@ -31,7 +31,7 @@ import {
   type RecordStream,
   streamBatch,
 } from './fetched-batches.ts'
-import { type Assignment, type Fetch, fetchOf, type Position, startOf } from './position.ts'
+import { type Assignment, type Fetch, fetchOf, type Position, selectReplica, startOf } from './position.ts'
 import { PositionValidator } from './position-validator.ts'
 import { leaderCheckMs } from '../time-limit.ts'
 import { type NamedPartition, partitionKey } from '../topic-partition.ts'
@@ -182,7 +182,7 @@ export class Fetcher {
         await Promise.race([this.#preparation.run(first), new Promise<void>((resolve) => (this.#waiting = resolve))])
       } else {
         this.#buffer.take(first)
-        this.#refill()
+        this.#refill(first)
         return first
       }
     }
@@ -195,7 +195,7 @@ export class Fetcher {
       const batch = this.#buffer.first()
       if (batch !== undefined) {
         this.#buffer.take(batch)
-        this.#refill()
+        this.#refill(batch)
         return batch
       }
       await this.#waitForMore()
@@ -209,7 +209,7 @@ export class Fetcher {
       const first = this.#buffer.first()
       if (first !== undefined) {
         const batches = this.#buffer.takeAll(first)
-        this.#refill()
+        this.#refill(first)
         return batches
       }
       await this.#waitForMore()
@@ -220,7 +220,7 @@ export class Fetcher {
   async #waitForMore(): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure
     this.#cluster.deps.fetchGate?.drained()
-    this.#fetchMore()
+    if (this.#wasFull || this.#buffer.bytes === 0) this.#fetchMore()
     await new Promise<void>((resolve) => (this.#waiting = resolve))
   }
 
@@ -238,8 +238,16 @@ export class Fetcher {
   }
 
   /** Starts the fetches that were waiting for buffer space. A scan of all partitions for each batch would be slow. */
-  #refill(): void {
-    if (this.#wasFull || this.#isShared) this.#fetchMore()
+  #refill(taken: NamedPartition): void {
+    if (this.#wasFull || (this.#isShared && this.#canFetch(taken))) this.#fetchMore()
+  }
+
+  /** Returns whether a partition has space in its share of the buffer, and no fetch is in flight to its broker. */
+  #canFetch({ topic, partition }: NamedPartition): boolean {
+    const position = this.#positions.get(partitionKey({ topic, partition }))
+    if (position === undefined || this.#hasShare(position)) return false
+    const replica = position.nearby?.replica ?? this.#cluster.freshTopic(topic)?.partitions[partition]?.leader
+    return replica === undefined || !this.#fetching.has(replica)
   }
 
   /** Fetches from every broker without a pending fetch, unless the buffer is full. */
@@ -281,7 +289,7 @@ export class Fetcher {
         if (position.validIn === leaderEpoch && this.#fetching.has(position.nearby?.replica ?? leader)) continue
         const fetch = fetchOf(position, info.id, leaderEpoch)
         const isValid = position.validIn === leaderEpoch || fetch.lastEpoch < 0 || leaderEpoch < 0
-        if (isValid) addTo(fetches, this.#replicaFor(position, leader, leaderEpoch, now), fetch)
+        if (isValid) addTo(fetches, selectReplica(position, leader, leaderEpoch, now), fetch)
         else addTo(checks, leader, fetch)
       } catch (error) {
         this.#postpone([position], error)
@@ -306,17 +314,6 @@ export class Fetcher {
   #hasShare(position: Position): boolean {
     const bytes = this.#buffer.bytesOf(position)
     return bytes > 0 && bytes >= this.#options.maxBufferedBytes / this.#positions.size
-  }
-
-  /**
-   * Returns the replica to fetch from: the preferred read replica that the current leader chose, or else the leader.
-   */
-  #replicaFor(position: Position, leader: NodeId, leaderEpoch: LeaderEpoch, now: Millis): NodeId {
-    const { nearby } = position
-    if (nearby !== undefined && position.validIn === leaderEpoch && now < nearby.until) return nearby.replica
-    position.nearby = undefined
-    position.validIn = leaderEpoch
-    return leader
   }
 
   #reportTruncation(truncation: Truncation): void {

@@ -72,3 +72,14 @@ export function fetchOf(position: Position, topicId: TopicId, leaderEpoch: Leade
   const lastEpoch = isNewTopic ? -1 : epochs.before(offset)
   return (position.lastFetch = { position, key, topic, topicId, partition, offset, leaderEpoch, lastEpoch })
 }
+
+/**
+ * Returns the replica to fetch from: the preferred read replica that the current leader chose, or else the leader.
+ */
+export function selectReplica(position: Position, leader: NodeId, leaderEpoch: LeaderEpoch, now: Millis): NodeId {
+  const { nearby } = position
+  if (nearby !== undefined && position.validIn === leaderEpoch && now < nearby.until) return nearby.replica
+  position.nearby = undefined
+  position.validIn = leaderEpoch
+  return leader
+}
