@@ -7,7 +7,7 @@ import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { transform } from 'esbuild'
 import t from 'tap'
-import { assertExcludes, assertMatch } from '../support/assertions.ts'
+import { assertMatch } from '../support/assertions.ts'
 import { runChild } from '../support/children.ts'
 import { installing as env, isOffline, packSamsa } from '../support/packed.ts'
 import { pageSection } from '../support/pages.ts'
@@ -186,12 +186,10 @@ t.test('other package managers install the package without errors or warnings', 
       })
     const added = await run(...add, isYarn4 ? `samsa@file:${tarball}` : `file:${tarball}`)
     t.equal(added.code, 0, `${name} installs it\n${added.stdout}${added.stderr}`)
-    assertExcludes(
-      t,
-      added.stdout + added.stderr,
-      /(?<!process-)\b(warn(ing)?|ignored)\b(?! No license| ESM)/i,
-      'without warnings',
-    )
+    const warnings = `${added.stdout}\n${added.stderr}`
+      .split('\n')
+      .filter((line) => /(?<!process-)\b(warn(ing)?|ignored)\b(?! No license| ESM)/i.test(line))
+    t.strictSame(warnings, [], `${name} prints no warnings`)
     const tested = isYarn4 ? await run('node', 't.mjs') : await runChild(process.execPath, ['t.mjs'], { cwd: project })
     assertMatch(t, tested, { code: 0, stdout: '3 nodes: lz4 snappy zstd\n' }, `a test of ${name}'s user passes`)
   }

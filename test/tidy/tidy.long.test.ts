@@ -136,9 +136,14 @@ t.test('no file contains machine-specific paths, registry hosts or suppressed ty
   t.end()
 })
 
-t.test('dependencies have exact versions', (t) => {
+t.test('dependencies have exact versions, unless an indirect dependency requires them as peers', (t) => {
+  // Users get the newest indirect dependencies, and any release of those may require a newer peer.
+  const peers = Object.entries(JSON.parse(readFileSync('package-lock.json', 'utf8')).packages)
+    .filter(([folder, { dev }]) => folder !== '' && !dev && !dependencies.has(folder.replace('node_modules/', '')))
+    .flatMap(([, { peerDependencies = {} }]) => Object.keys(peerDependencies))
   for (const group of [manifest.dependencies, manifest.optionalDependencies, manifest.devDependencies]) {
-    for (const [name, version] of Object.entries(group)) assertMatch(t, version, /^(npm:\S+@)?\d+\.\d+\.\d+$/, name)
+    for (const [name, version] of Object.entries(group))
+      assertMatch(t, version, peers.includes(name) ? /^\^\d+\.\d+\.\d+$/ : /^(npm:\S+@)?\d+\.\d+\.\d+$/, name)
   }
   t.end()
 })
