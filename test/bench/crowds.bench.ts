@@ -49,7 +49,7 @@ async function times(forMs: number, everyMs: number, call: () => Promise<unknown
     const begun = performance.now()
     await call()
     taken.push(performance.now() - begun)
-    await new Promise((resolve) => setTimeout(resolve, everyMs - (taken.at(-1) ?? 0)))
+    await new Promise((resolve) => setTimeout(resolve, Math.max(0, everyMs - (taken.at(-1) ?? 0))))
   }
   return taken
 }
