@@ -82,6 +82,8 @@ export interface CoordinatorShard<T extends ShardTypes> {
   replay(record: T['record'], offset: Offset, producerId?: ProducerId, inheritedFrom?: number): void
   /** Applies a transaction marker, before or after `loaded`. Shards without transactional records omit this method. */
   endTransaction?(producerId: ProducerId, outcome: TransactionOutcome): void
+  /** Called before `loaded` if the log may lack acknowledged records, after a quorum recovery or an election. */
+  markPossibleLoss?(): void
   /** Called once the log has been replayed. */
   loaded(context: T['context']): ShardResult<T>
   handle(request: T['request'], caller: T['caller'], token: Token, context: T['context']): ShardResult<T>

@@ -76,7 +76,8 @@ export class TransactionScript {
       case 'epoch':
         return this.#setEpoch(Number(words[0]))
       case 'reload':
-        return this.#reload(words[0] === 'inherited' ? 0 : undefined)
+        if (words[0] === 'inherited') this.#inheritedEnd = this.#log.length -= Number(words[1] ?? 0)
+        return this.#reload()
       case 'set': {
         const [name = '', value = ''] = (words[0] ?? '').split('=')
         this.#settings = { ...this.#settings, [name]: Number(value) }
@@ -195,14 +196,18 @@ export class TransactionScript {
     this.#reload()
   }
 
-  #reload(inheritedFrom?: number): void {
+  /** The end of the records that have survived the last loss. */
+  #inheritedEnd = -1
+
+  #reload(): void {
     this.#shard = createTransactionShard()
+    if (this.#inheritedEnd >= 0) this.#shard.markPossibleLoss()
     this.#markers = []
     this.#asked.clear()
     this.#log.forEach(({ key, value }, offset) => {
       const read = decodeTransaction(key, value)
       assert(read.kind === 'record', 'records can be read again')
-      this.#shard.replay(read.record, offset, -1, inheritedFrom)
+      this.#shard.replay(read.record, offset, -1, offset < this.#inheritedEnd ? 0 : undefined)
     })
     this.#take(this.#shard.loaded(this.#context))
   }

@@ -35,6 +35,7 @@ export async function loadShard<T extends ShardTypes>(
   turns: Turns,
   load: Load,
 ): Promise<void> {
+  if (load.generation > 0 || load.lossEpoch !== undefined) shard.markPossibleLoss?.()
   for (let from = log.logStartOffset; from < endOffset && !load.cancelled;) {
     const limits: ReadLimits = { maxBytes: readBytes, endOffset, atLeastOne: true }
     // A new leader has just fetched the newest records, so most of them are cached.

@@ -5,7 +5,7 @@
 import type { ErrorName } from '../../../common/errors.ts'
 import { markReached } from '../../../common/mark.ts'
 import type { Token } from '../shard.ts'
-import type { Operation } from './operation.ts'
+import { type Operation, replay } from './operation.ts'
 import type { EndTransactionRequest, MarkersWrittenRequest } from './requests.ts'
 import {
   completed,
@@ -22,8 +22,11 @@ import {
 export function endTransaction(op: Operation, request: EndTransactionRequest, token: Token): void {
   const { transactionalId, outcome, version, newProducerId = -1 } = request
   const current = op.transactions.get(transactionalId)
-  if (current === undefined) return op.reply(token, { error: 'INVALID_PRODUCER_ID_MAPPING' })
-  const verdict = version >= 2 ? judgeVersion2(current, request) : judgeVersion0(current, request)
+  const verdict = current && judge(current, request)
+  // librdkafka aborts and repeats a transaction after INVALID_PRODUCER_ID_MAPPING. After a loss, the transaction of an
+  // unknown producer may have been committed.
+  if (current === undefined || verdict === undefined || verdict === 'INVALID_PRODUCER_ID_MAPPING')
+    return op.reply(token, { error: op.state.mayHaveLostRecords ? 'PRODUCER_FENCED' : 'INVALID_PRODUCER_ID_MAPPING' })
   if (verdict === 'CONCURRENT_TRANSACTIONS')
     return op.waitForMarkers(transactionalId, token, (later) => endTransaction(later, request, token))
   if (verdict === 'NONE') return op.reply(token, version >= 2 ? nextIdentity(current) : {})
@@ -45,6 +48,14 @@ function nextIdentity({ producerId, producerEpoch, nextProducerId }: Transaction
 }
 
 /** Returns 'end' if the transaction must be ended, or else the error code for a request that changes nothing. */
+function judge(current: Transaction, request: EndTransactionRequest): ErrorName | 'end' {
+  const verdict = request.version >= 2 ? judgeVersion2(current, request) : judgeVersion0(current, request)
+  if (current.isInherited !== true) return verdict
+  // Only version 2 identifies a transaction by its epoch. Any other request may be about a later, lost transaction.
+  const isIdentified = request.version >= 2 && current.version >= 2
+  return isIdentified && (verdict === 'NONE' || verdict === 'CONCURRENT_TRANSACTIONS') ? verdict : 'PRODUCER_FENCED'
+}
+
 function judgeVersion0(
   current: Transaction,
   { producerId, producerEpoch, outcome }: EndTransactionRequest,
@@ -100,6 +111,9 @@ export function markersWritten(op: Operation, request: MarkersWrittenRequest, to
     current?.producerId === producerId && current.producerEpoch === producerEpoch && current.lastUpdateMs === decidedMs
   op.reply(token, {})
   if (current === undefined || !isSame || !isPrepared(current)) return
-  op.apply(transactionalId, current.isInherited === true ? null : completed(current, op.now.wallMs))
+  // A new record would not count as inherited. Without one, the next coordinator repeats the markers, which is harmless.
+  if (current.isInherited === true)
+    replay(op.state.transactions, { transactionalId, value: completed(current, current.lastUpdateMs) })
+  else op.apply(transactionalId, completed(current, op.now.wallMs))
   op.endWaits(transactionalId)
 }

@@ -23,7 +23,8 @@ export function initProducer(op: Operation, request: InitProducerRequest, token:
     abortAndFence(op, transactionalId, current)
     return wait()
   }
-  let next = current === undefined ? undefined : nextEpoch(current, request)
+  // Partitions may have seen later epochs of an inherited producer id.
+  let next = current === undefined || current.isInherited === true ? undefined : nextEpoch(current, request)
   if (next === undefined) {
     if (newProducerId === undefined) return op.reply(token, { needsProducerId: true })
     next = {
@@ -54,6 +55,7 @@ export function initProducer(op: Operation, request: InitProducerRequest, token:
  */
 function isCurrentProducer(current: Transaction, { producerId, producerEpoch }: InitProducerRequest): boolean {
   if (producerId === -1) return true
+  if (current.isInherited === true) return false
   const isLast = current.lastProducerEpoch !== -1 && producerEpoch === current.lastProducerEpoch
   if (producerId === current.producerId) return producerEpoch === current.producerEpoch || isLast
   return producerId === current.previousProducerId && isExhausted(producerEpoch) && isLast

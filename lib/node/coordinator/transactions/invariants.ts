@@ -10,9 +10,11 @@ export function assertTransition(before: Transaction | undefined, after: Transac
   if (before === undefined)
     return assert(after?.state === 'Empty', 'a transactional id must begin without a transaction')
   if (after === null) {
-    const isUnfinished = before.state === 'Ongoing' || (isPrepared(before) && before.isInherited !== true)
+    const isUnfinished = before.state === 'Ongoing' || isPrepared(before)
     return assert(!isUnfinished, 'a transactional id must not be removed before its transaction is complete')
   }
+  if (before.isInherited === true)
+    assert(after.producerId !== before.producerId, 'a producer id from before a loss must not be used again')
   if (after.producerId === before.producerId)
     assert(after.producerEpoch >= before.producerEpoch, 'the epoch of a producer must not decrease')
   if (isPrepared(before))

@@ -37,6 +37,8 @@ export interface ShardState {
    */
   timeoutCheck: Timer | undefined
   expirationCheck: Timer | undefined
+  /** True if the log may lack acknowledged records, including all records of a transactional id. */
+  mayHaveLostRecords: boolean
 }
 
 /** An operation on a shard, which collects its own result. */

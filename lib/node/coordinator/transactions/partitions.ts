@@ -42,6 +42,7 @@ function checkProducer(
   current: Transaction | undefined,
   { producerId, producerEpoch }: AddPartitionsRequest | VerifyPartitionsRequest,
 ): ErrorName {
+  if (current?.isInherited === true) return 'PRODUCER_FENCED'
   if (current?.producerId !== producerId) return 'INVALID_PRODUCER_ID_MAPPING'
   return current.producerEpoch === producerEpoch ? 'NONE' : 'PRODUCER_FENCED'
 }

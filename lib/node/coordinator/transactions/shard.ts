@@ -22,6 +22,7 @@ export function createTransactionShard(): TransactionShard {
     waiting: new Map(),
     timeoutCheck: undefined,
     expirationCheck: undefined,
+    mayHaveLostRecords: false,
   }
   const run = (context: TransactionContext, call: (op: Operation) => void): TransactionResult => {
     const op = new Operation(state, context)
@@ -31,6 +32,7 @@ export function createTransactionShard(): TransactionShard {
   return {
     replay: (record, _offset, _producerId, inheritedFrom) =>
       replay(state.transactions, inheritedFrom === undefined ? record : inheritedRecord(record)),
+    markPossibleLoss: () => void (state.mayHaveLostRecords = true),
     loaded: (context) => run(context, loaded),
     handle: (request, _caller, token, context) => run(context, (op) => handle(op, request, token)),
     tick: (context) =>

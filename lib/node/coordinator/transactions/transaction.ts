@@ -39,7 +39,10 @@ export interface Transaction {
   readonly startMs: Timestamp
   /** 2 if the producer gets a new epoch with each transaction (KIP-890), else 0. */
   readonly version: number
-  /** True if the outcome was decided before the last quorum recovery or loss of records. This field is not stored. */
+  /**
+   * True if later changes may have been lost, in a quorum recovery or an election. The field is not stored: it follows
+   * from the leader epoch of the record, so no further record may be written for this producer id.
+   */
   readonly isInherited?: true
 }
 
@@ -168,11 +171,12 @@ export function completed(transaction: Transaction, nowMs: Timestamp): Transacti
 }
 
 /**
- * Converts a record that was written before a quorum recovery, or before its log may have lost records. It becomes a
- * tombstone, so that the transactional id gets a new producer id, because partitions may have seen later epochs of the
- * old one. A transaction whose markers are still being written is kept, so that it can complete. The partition leaders
- * abort undecided transactions.
+ * Marks a record that was written before a quorum recovery, or before its log may have lost records. The lost records
+ * may have fenced the producer, added partitions or decided a transaction, so every earlier producer is fenced. A
+ * decided transaction keeps its outcome. An undecided one is left to the partition leaders, which abort it, because
+ * only they know all of its partitions.
  */
 export function inheritedRecord({ transactionalId, value }: TransactionRecord): TransactionRecord {
-  return { transactionalId, value: value !== null && isPrepared(value) ? { ...value, isInherited: true } : null }
+  const closed = value?.state === 'Ongoing' ? ({ state: 'Empty', partitions: [], startMs: -1 } as const) : {}
+  return { transactionalId, value: value && { ...value, ...closed, isInherited: true } }
 }
