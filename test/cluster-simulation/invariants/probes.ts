@@ -18,6 +18,8 @@ import type { StateRequest, StateResponse } from '../../../lib/node/coordinator/
 import type { MetadataImage } from '../../../lib/node/metadata/image.ts'
 import { MetadataLoader } from '../../../lib/node/quorum/metadata-loader.ts'
 import { RaftSender } from '../../../lib/node/quorum/raft-sender.ts'
+import { Dispatcher } from '../../../lib/node/server/network/dispatch.ts'
+import { isApiWithin } from '../../../lib/node/server/network/request-scope.ts'
 import { PeerRouter } from '../../../lib/node/start/listeners/peer-router.ts'
 import { DirectoryCheck } from '../../../lib/node/start/disk/directory-check.ts'
 import type { Envelope } from '../../../raft/messages.ts'
@@ -57,6 +59,8 @@ export interface Probes {
   /** A leader has appended a batch that ends at `end`. */
   leaderAppended(partition: Partition, batch: Buffer, end: Offset): void
   markersRequested(markers: Markers): void
+  /** The node has started a client's request to a leader or a coordinator. */
+  partitionRequestStarted(api: string): void
   /** The share coordinator confirms a write. */
   shareStateWritten(request: StateRequest): void
   /** The node reports to a leader whether it still follows. */
@@ -138,6 +142,10 @@ after(ServingShard.prototype, 'handle', (_, [handled], handling) => {
   onSuccess(handling as Promise<StateResponse>, ({ error }) =>
     error === 'NONE' ? report('shareStateWritten', request) : undefined,
   )
+})
+after(Dispatcher.prototype, 'dispatch', (dispatcher, [frame]) => {
+  const api = dispatcher.traitsOf(frame)?.schema.name ?? ''
+  if (isApiWithin('partitions', api) && !isApiWithin('node', api)) report('partitionRequestStarted', api)
 })
 after(pollResponses, 'encode', () => report('pollAnswered'))
 after(FollowerPolls.prototype, 'ask', (_, [follower], asking) => {

@@ -5,6 +5,7 @@ import type { Plan } from '../plan.ts'
 import { caches } from './caches.ts'
 import { Durability } from './durability.ts'
 import type { Fail, Invariants } from './internals.ts'
+import { lostLeaderships } from './leadership.ts'
 import { logStates } from './log-state.ts'
 import { Metadata, uniqueProducerIds } from './metadata.ts'
 import { isrOrdering, markerOrdering, pollOrdering, raftOrdering, shareStateOrdering } from './ordering.ts'
@@ -29,6 +30,7 @@ export function watchInvariants({ internals, later }: Scene, plan: Plan, fail: F
           markerOrdering(fail),
           shareStateOrdering(fail),
           isrOrdering(internals, fail),
+          lostLeaderships(internals, plan, fail),
         ]),
     raftOrdering(internals, fail),
     pollOrdering(internals, fail),

@@ -72,11 +72,12 @@ export class ModelClient {
     const route = JSON.stringify(target)
     for (let failures = 1; ; failures++) {
       let id = this.#routes.get(route)
+      const wasInUse = id !== undefined
       try {
         if (id === undefined) [id, this.#leaderInMetadata] = [this.#leaderInMetadata, undefined]
         id ??= await this.#lookUp(target)
         if (target !== 'any') this.#routes.set(route, id)
-        return await attempt(await this.#connect(id))
+        return await attempt(await this.#connect(id, wasInUse))
       } catch (error) {
         const name = error instanceof ApiError ? error.error : undefined
         const mayRetry = name === undefined ? error instanceof ClientError : isRetriable(name)
@@ -124,10 +125,11 @@ export class ModelClient {
     return this.#brokers.toSorted((a, b) => (this.#dialledAt.get(a) ?? 0) - (this.#dialledAt.get(b) ?? 0))[0] as NodeId
   }
 
-  async #connect(id: NodeId): Promise<Connection> {
+  async #connect(id: NodeId, wasInUse = false): Promise<Connection> {
     const existing = this.#connections.get(id)
     if (existing?.isOpen === true) return existing
-    if (this.#connections.delete(id)) throw new ClientError('connect', `node ${id} has disconnected`)
+    // Java notices a disconnect when it happens, so only a broker that the client was still using costs a backoff.
+    if (this.#connections.delete(id) && wasInUse) throw new ClientError('connect', `node ${id} has disconnected`)
     this.#dialledAt.set(id, clock.monotonic())
     const connection = await Connection.open(
       { host: '127.0.0.1', port: clientPort(id) },

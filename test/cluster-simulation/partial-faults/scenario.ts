@@ -217,7 +217,8 @@ function timingProblem(
   const usualMs = Math.max(...writes.filter(({ sentAt }) => sentAt < faultAt - 200).map(latency))
   const later = writes.filter(({ sentAt }) => sentAt > faultAt + limitMs + 1000 && sentAt < endAt)
   // A write that starts a segment file waits for more flushes, and the time before the fault is too short to show one.
-  const slow = later.filter((write) => latency(write) > 2 * usualMs + 50 + (flushes ? 3 * diskMs : 0))
+  // Without flushes, the leader and then a follower can each meet a write that a background flush delays.
+  const slow = later.filter((write) => latency(write) > 2 * usualMs + 50 + (flushes ? 3 : 2) * diskMs)
   if (slow.length <= Math.ceil(later.length / 100)) return undefined
   return `${slow.length} of ${later.length} writes were still slow, such as ${JSON.stringify(slow[0])}; the fault began at ${faultAt}`
 }
