@@ -25,7 +25,7 @@ const own =
   (fault: Fault): Inject =>
   ({ node }) =>
     command(node, { faults: [fault] })
-const lossy =
+export const lossy =
   (percent: number): Inject =>
   ({ hosts, node, peer }) => [hosts.drop(node, peer, percent), hosts.drop(peer, node, percent)]
 const onlySends: Inject = ({ hosts, node }) => othersOf(node).map((other) => hosts.drop(other, node))
@@ -49,7 +49,7 @@ const slowCpu: Inject = ({ nodes, node }) => {
   return () => clearInterval(timer)
 }
 
-const exit: Inject = ({ nodes, node }) => {
+export const exit: Inject = ({ nodes, node }) => {
   nodes.signal(node, 'SIGKILL')
   return () => nodes.start(node)
 }
@@ -59,7 +59,7 @@ const hang: Inject = ({ nodes, node }) => {
   return () => nodes.signal(node, 'SIGCONT')
 }
 
-const freeze: Inject = ({ nodes, node }) => {
+export const freeze: Inject = ({ nodes, node }) => {
   nodes.volumes.get(node)?.freeze()
   return () => nodes.volumes.get(node)?.thaw()
 }

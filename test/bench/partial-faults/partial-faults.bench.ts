@@ -16,9 +16,7 @@ import { spawn, spawnSync } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { throwError } from '../../../lib/client/admin/changes.ts'
 import { describeQuorum } from '../../../lib/client/admin/quorum.ts'
-import { createTopics, deleteTopics } from '../../../lib/client/admin/topics.ts'
 import { runChild } from '../../support/children.ts'
 import { longestGap, type Timed, Writer } from '../../support/steady-writer.ts'
 import { until } from '../../support/waiting.ts'
@@ -28,6 +26,7 @@ import { command, type Row, suites } from './faults.ts'
 import { Hosts, ids } from './hosts.ts'
 import { bootstrap, clientOf, type Nodes, startNodes } from './nodes.ts'
 import { startOperations } from './real-clients.ts'
+import { assignments, prepare } from './topics.ts'
 
 const { values: options } = parseArgs({
   options: {
@@ -46,7 +45,6 @@ const { values: options } = parseArgs({
 const hosts = new Hosts(options.namespaces ?? `samsa-${process.pid}`)
 /** The interval of librdkafka's lookups of leaders (rd_kafka_1s_tmr_cb) and coordinators (rkcg_coord_query_intvl). */
 const librdkafkaLookupMs = 1000
-const assignments = [0, 1, 2, 3, 4, 5].map((partition) => ids.map((id) => ((id + partition) % 3) + 1))
 
 /** Starts writing. Returns a function that stops, and returns the writes of each partition in wall-clock time. */
 type StartWrites = (topic: string) => Promise<() => Promise<readonly (readonly Timed[])[]>>
@@ -81,35 +79,6 @@ const withWriters: StartWrites = async (topic) => {
     for (const watcher of watchers) watcher.close()
     return writers.map((writer) => (writer.stop(), writer.writes))
   }
-}
-
-/** Creates a topic once all nodes can hold it, and returns the active controller. */
-async function prepare(topic: string): Promise<number> {
-  const client = clientOf(...ids)
-  const isWhole = async (): Promise<boolean> => {
-    const created = await createTopics(
-      client,
-      [{ name: topic, partitions: -1, replicationFactor: -1, configs: {}, assignments }],
-      5000,
-    )
-    throwError(created.filter(({ error }) => error?.error !== 'TOPIC_ALREADY_EXISTS'))
-    const [{ partitions = [] } = {}] = (await client.metadata([topic])).topics
-    if (partitions.some(({ leader, replicas, isr }) => leader !== replicas[0] || isr.length < 3))
-      await deleteTopics(client, [topic], 5000)
-    return (
-      partitions.length > 0 &&
-      partitions.every(({ leader, replicas, isr }) => leader === replicas[0] && isr.length === 3)
-    )
-  }
-  await until(
-    'the cluster is whole',
-    () =>
-      sleep(500)
-        .then(isWhole)
-        .catch(() => false),
-    300_000,
-  )
-  return (await describeQuorum(client, 10_000).finally(() => client.close())).leaderId
 }
 
 /** Runs `samsa status` after a delay, and returns the subjects of its problems. */
