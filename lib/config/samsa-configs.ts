@@ -119,7 +119,12 @@ export const samsaConfigs = {
   'samsa.blocking.writes.enable': define(
     'boolean',
     'true',
-    'Whether small writes to the disk run on the event loop instead of the thread pool. That takes less CPU time, but a node whose disk stalls then stops responding, and its clients wait for their own timeouts.',
+    'Whether small writes to the disk run on the event loop instead of the thread pool. That takes less CPU time, but a node whose disk stalls then stops responding, and only the disk watchdog can free its clients.',
+  ),
+  'samsa.disk.watchdog.enable': define(
+    'boolean',
+    null,
+    'Whether a thread disconnects the clients when a call to the disk has blocked the event loop for `broker.session.timeout.ms`. By default, it runs if another broker uses another file system. It has an effect only on Linux.',
   ),
   'samsa.http.listener': define(
     'string',

@@ -49,6 +49,12 @@ export class RunningClock implements Clock {
     return real - this.#skippedMs
   }
 
+  /** The total time for which this process has not run. */
+  get pausedMs(): Millis {
+    this.monotonic()
+    return this.#skippedMs
+  }
+
   after(delayMs: Millis, callback: () => void): Timer {
     const deadline = this.monotonic() + delayMs
     let skippedMs = this.#skippedMs

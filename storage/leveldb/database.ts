@@ -3,6 +3,7 @@
  * `level`. LevelDB does not verify the data that it reads, so callers must add their own checksums.
  */
 import { type DatabaseOptions, Level } from 'level'
+import { blockingCall } from '../../lib/platform/watchdog/blocking-calls.ts'
 import { MemoryLevel } from 'memory-level'
 import { nextTurn } from '../deferred.ts'
 import { SnapshotOrder } from './snapshot-order.ts'
@@ -150,7 +151,7 @@ class LevelDatabase implements Database {
 
   getSync(key: Buffer): Buffer | undefined {
     try {
-      return this.#level.getSync(key)
+      return blockingCall(() => this.#level.getSync(key))
     } catch (error) {
       throw storageError(error, `reading ${this.#name}`)
     }

@@ -46,6 +46,7 @@ const needs: Readonly<Record<string, readonly Need[]>> = {
   'compaction-past-open-transactions': [job('ledger')],
   'cut-before-markers': [job('backup cuts')],
   'damaged-left-out': [smallCache, faults(1, 'rotting-disk')],
+  'doubtful-broker-serves': [replicated, faults(1, 'pause', 'deposed-leader')],
   'duplicate-acknowledged-at-once': [replicated],
   'expansion-retried-for-new-process': [lossAtExpansion],
   'failed-flush-trusted': [faults(1, 'failing-disk')],

@@ -65,6 +65,12 @@ export const latentMutants: readonly Mutant[] = [
     edits: [["when: 'committed' }", "when: request.kind === 'write' ? 'now' : 'committed' }"]],
   },
   {
+    name: 'doubtful-broker-serves',
+    about: 'a broker whose lease has expired serves requests instead of holding them',
+    file: 'lib/node/start/membership/lease-watch.ts',
+    edits: [["this.authority === 'doubtful' &&", 'false &&']],
+  },
+  {
     name: 'poll-joins-request-in-flight',
     about: 'a coordinator confirms its leadership with an answer from before the question',
     file: 'lib/node/broker/leadership/follower-polls.ts',

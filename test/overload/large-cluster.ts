@@ -79,11 +79,7 @@ export class LargeCluster {
     let errors = []
     const attempt = async () => {
       const wire = await this.wire(brokerId)
-      const response = await wire.request(api, version, request).catch((error: unknown) => {
-        // A broker with outdated metadata disconnects its clients. If it has crashed, the next connection fails.
-        if (api !== schemas.metadata || !wire.socket.destroyed) throw error
-      })
-      if (response === undefined) return undefined
+      const response = await wire.request(api, version, request)
       errors = [...new Set(errorsIn(response))].filter((error) => error !== 'NONE' && !expects.includes(error))
       if (errors.length === 0) return response
       if (!errors.every(isRetriable)) throw new Error(`${api.name} failed: ${JSON.stringify(response).slice(0, 500)}`)

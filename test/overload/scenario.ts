@@ -94,6 +94,9 @@ export const steps = {
   ...deletionSteps,
 }
 
+const countExpiredLeases = () =>
+  processes.nodes.flatMap(({ log }) => log.match(/lost contact with the controller/g) ?? []).length
+
 /** Runs the steps, and yields what the meter has measured during each. */
 export async function* measureSteps(turnMeter: TurnMeter, configs = {}) {
   meter = turnMeter
@@ -111,8 +114,9 @@ export async function* measureSteps(turnMeter: TurnMeter, configs = {}) {
     await until('the code cache is saved', () => performance.now() - began > 4000)
     for (const { pid } of processes.nodes) meter.watch(pid)
     for (const [name, step] of Object.entries(steps)) {
+      const before = countExpiredLeases()
       await step(cluster)
-      yield { name, ...meter.take() }
+      yield { name, ...meter.take(), expiredLeases: Math.max(0, countExpiredLeases() - before) }
     }
   } finally {
     cluster.close()

@@ -33,13 +33,13 @@ export async function storm(cluster: LargeCluster, victim: number, kill: () => P
   const { partitionIndex: index, leaderId } = cluster.topics
     .find(({ name }) => name === 'small-0')
     .partitions.find((partition) => partition.leaderId !== victim)
-  const wire = await Wire.open(cluster.ports.get(leaderId))
+  let wire = await Wire.open(cluster.ports.get(leaderId))
   const write = async () => {
     const sentAt = performance.now()
     const records = buildBatch([{ value: Buffer.alloc(100), timestamp: Date.now() }])
     const topicData = [{ name: 'small-0', partitionData: [{ index, records }] }]
-    const { responses } = await wire.request(produce, 11, { acks: -1, timeoutMs, topicData })
-    const { errorCode } = responses[0].partitionResponses[0]
+    const response = await wire.request(produce, 11, { acks: -1, timeoutMs, topicData }).catch(() => undefined)
+    const errorCode = response?.responses[0].partitionResponses[0].errorCode
     return { sentAt, ackedAt: errorCode === 0 ? performance.now() : Infinity }
   }
   try {
@@ -53,7 +53,12 @@ export async function storm(cluster: LargeCluster, victim: number, kill: () => P
     void once(worker, 'message').then(([message]) => (durations = message))
     await killed
     let recoveredAt = Infinity
-    while (recoveredAt === Infinity) recoveredAt = (await write()).ackedAt
+    // Under overload, the leadership may move although the leader is alive, so each retry tries the next broker.
+    for (let attempt = 0; (recoveredAt = (await write()).ackedAt) === Infinity; attempt++) {
+      wire.close()
+      await sleep(writeIntervalMs)
+      wire = await Wire.open([...cluster.ports.values()][attempt % cluster.ports.size])
+    }
     const writes = []
     while (durations === undefined || performance.now() < recoveredAt + 2000) {
       writes.push(write())

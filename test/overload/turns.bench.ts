@@ -7,9 +7,11 @@ const goalMs = 50
 const meter = await startTurnMeter('times')
 const times: number[] = []
 try {
-  for await (const { name, longest } of measureSteps(meter)) {
+  for await (const { name, longest, expiredLeases } of measureSteps(meter)) {
     times.push(longest)
-    console.log(`${String(longest || '<10').padStart(5)} ms  ${name}`)
+    console.log(
+      `${String(longest || '<10').padStart(5)} ms  ${name}${expiredLeases > 0 ? ` (${expiredLeases} leases expired)` : ''}`,
+    )
   }
 } finally {
   await meter.close()

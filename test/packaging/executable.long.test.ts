@@ -3,6 +3,8 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, wri
 import { dirname, join, resolve } from 'node:path'
 import t, { type Test } from 'tap'
 import { findProgram } from '../../lib/platform/process-trees.ts'
+import { freePort } from '../../lib/tools/local-cluster/port-search.ts'
+import { resetsClientsDuringStall } from '../platform/stalled-node.ts'
 import { assertMatch, containing } from '../support/assertions.ts'
 import { runChild } from '../support/children.ts'
 import { removeFolder, temporaryFolder } from '../support/node-process.ts'
@@ -31,7 +33,7 @@ else {
   if (built.code !== 0) throw new Error(built.stderr)
   const wheel = join(output, readdirSync(output).find((name) => name.endsWith('.whl')) ?? '')
   const context = { folder, user, wheel }
-  for (const step of [cache, quickStart, commands, dataDirectory, pytest, killedPytest])
+  for (const step of [cache, quickStart, commands, dataDirectory, watchdog, pytest, killedPytest])
     await t.test(step.name, { timeout: limitMs }, (t) => step(t, context))
   await t.test('java', { timeout: limitMs, skip: missing('mvn') }, (t) => java(t, context))
   await t.test('go', { timeout: limitMs, skip: missing('go') }, (t) => go(t, context))
@@ -124,6 +126,24 @@ async function dataDirectory(t: Test, { folder, user }: Context): Promise<void> 
   await user.run(`${npm} down; samsa up`)
   t.equal(await user.run('samsa consume orders --exit-at-end | wc -l'), '1010')
   await user.run('samsa down --wipe')
+}
+
+/** The watchdog needs a thread and a child process, which both run an unpacked program. */
+async function watchdog(t: Test, { user }: Context): Promise<void> {
+  const port = await freePort()
+  const configs = [`listeners=PLAINTEXT://127.0.0.1:${port}`, 'log.dirs=stalling', 'chaos.enabled=true']
+  const watching = [
+    'samsa.disk.watchdog.enable=true',
+    'broker.session.timeout.ms=800',
+    'broker.heartbeat.interval.ms=100',
+  ]
+  user.write('stalling.properties', [...configs, ...watching].join('\n'))
+  const node = await user.start('exec samsa node start --config stalling.properties')
+  await until('the node is ready', () => node.stdout().includes('node is ready'), limitMs)
+  t.equal(await resetsClientsDuringStall(port), true)
+  await until('the node reports the stall', () => node.stdout().includes('the disk blocked the event loop'))
+  node.process.kill('SIGKILL')
+  await node.ended
 }
 
 async function pytest(t: Test, { user, wheel }: Context): Promise<void> {

@@ -3,7 +3,7 @@
  * lib/node/server.
  */
 import type { EpochId } from '../../common/epoch-ids.ts'
-import type { BrokerEpoch, Millis, NodeId, Offset } from '../../common/ids.ts'
+import type { BrokerEpoch, Millis, NodeId, Offset, TopicPartition } from '../../common/ids.ts'
 import type { AgingClock, Clock, Logger, Timer } from '../../common/deps.ts'
 import { Semaphore } from '../../io/concurrency.ts'
 import type { Turns } from '../../io/turns.ts'
@@ -28,8 +28,7 @@ import {
 } from './groups/group-coordinator-service.ts'
 import { createMatchTopics } from './groups/match-topics.ts'
 import type { HealthMonitor } from './health/health-monitor.ts'
-import type { AuthorityWatch } from './leadership/authority.ts'
-import { respondToPoll } from './leadership/follower-polls.ts'
+import { type NodeStatements, respondToPoll } from './leadership/follower-polls.ts'
 import { type BrokerSession, LeadershipChecks } from './leadership/leadership-checks.ts'
 import { LocalReplicas } from './local-replicas.ts'
 import type { LogConfig } from './log-config.ts'
@@ -134,8 +133,6 @@ export interface BrokerDeps {
   readonly health?: HealthMonitor | undefined
   /** The session with the controller. By default, it never expires. */
   readonly session?: BrokerSession | undefined
-  /** The broker's authority while it has no lease; undefined for a single broker. */
-  readonly authority?: Pick<AuthorityWatch, 'current'> | undefined
   /** Adds partitions to transactions. By default, it calls the transaction coordinators of this cluster. */
   readonly participation?: Participation | undefined
 }
@@ -158,11 +155,16 @@ const noReplicator: Replicator = {
 
 /** A broker, extended with the methods that its node calls. */
 export interface NodeBroker extends Broker {
-  readonly leadership: Pick<LeadershipChecks, 'contactChanged' | 'heartbeatOverdue' | 'isFollowed' | 'countLeaders'>
+  readonly leadership: Pick<
+    LeadershipChecks,
+    'contactChanged' | 'heartbeatOverdue' | 'isFollowed' | 'followedUntil' | 'countLeaders'
+  >
+  /** See `Partition.hasLed`. */
+  hasLed(topicPartition: TopicPartition): boolean
   /** Makes all leaders check their followers, including the leaders of idle partitions. */
   verdictsChanged(): void
   /** Responds to a leader that asks whether the local replicas still follow it. Throws if the request is invalid. */
-  respondToPoll(payload: Payload): Payload
+  respondToPoll(payload: Payload, statements?: NodeStatements): Payload
   /**
    * Stops coordinating groups and transactions, and serving share sessions. Waiting clients are redirected to the new
    * coordinator.
@@ -247,14 +249,14 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
 }
 
 function peerEvents(
-  { session, quorum, health }: BrokerDeps,
+  { health }: BrokerDeps,
   replicas: LocalReplicas,
   ticks: ReplicaTicks,
-): Pick<NodeBroker, 'respondToPoll' | 'verdictsChanged'> {
-  const leasedEndOffset = (): Offset | undefined =>
-    session?.isHeartbeatOverdue === true || session?.confirmedAt === -Infinity ? undefined : quorum.image.endOffset
+): Pick<NodeBroker, 'hasLed' | 'respondToPoll' | 'verdictsChanged'> {
   return {
-    respondToPoll: (poll) => respondToPoll(poll, (id) => replicas.get(id)?.replica?.role, health, leasedEndOffset()),
+    hasLed: (topicPartition) => replicas.get(topicPartition)?.hasLed === true,
+    respondToPoll: (poll, statements) =>
+      respondToPoll(poll, (id) => replicas.get(id)?.replica?.role, health, statements),
     verdictsChanged() {
       for (const { replica } of replicas.all()) if (replica?.role.kind === 'leader') ticks.add(replica)
     },
@@ -300,7 +302,7 @@ function agingBy(clock: Clock): AgingClock {
 
 function leadershipChecks(
   { nodeId }: BrokerOptions,
-  { clock, turns, session, authority, health, askFollowers: askNode }: BrokerDeps,
+  { clock, turns, session, health, askFollowers: askNode }: BrokerDeps,
   replicas: () => LocalReplicas,
   coordinators: () => readonly { leadershipMayHaveChanged(): void }[],
 ): LeadershipChecks {
@@ -312,7 +314,7 @@ function leadershipChecks(
     for (const coordinator of coordinators()) coordinator.leadershipMayHaveChanged()
   }
   const partitions = () => replicas().all()
-  return new LeadershipChecks({ nodeId, clock, turns, session, authority, health, askNode, partitions, onChange })
+  return new LeadershipChecks({ nodeId, clock, turns, session, health, askNode, partitions, onChange })
 }
 
 /** Creates the dependencies that all replicas of the broker share. */

@@ -50,6 +50,8 @@ export class Partition implements ReplicaOwner {
   readonly name: string
   /** The configs of the topic. Only `configure` changes them. */
   config: LogConfig
+  /** Whether this replica has been the leader since its log was opened. */
+  hasLed = false
   readonly #deps: PartitionDeps
   #state: 'opening' | 'online' | 'offline' | 'closed' = 'opening'
   #replica: ReplicaDriver | undefined
@@ -453,6 +455,7 @@ export class Partition implements ReplicaOwner {
   }
 
   roleChanged(): void {
+    this.hasLed ||= this.role === 'leader'
     logRole(this.#deps.logger, this.name, this.#openReplica(), this.#image)
     this.#endWaits()
   }

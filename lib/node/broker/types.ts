@@ -117,6 +117,12 @@ export interface OffsetResult {
   readonly leaderEpoch: LeaderEpoch
 }
 
+/** A lookup in ListOffsets. */
+export interface OffsetLookup extends TopicPartition {
+  readonly timestamp: Timestamp
+  readonly isolation: FetchRequest['isolation']
+}
+
 /** The end of a leader epoch in this replica's log. */
 export interface EpochEndResult {
   readonly error: ErrorName

@@ -28,7 +28,7 @@ import { SessionMonitor } from './session-monitor.ts'
 import { SlowLeaders } from './slow-leaders.ts'
 import type { RequestOutcome } from './controller-codec.ts'
 import { LogComparisons } from './log-comparisons.ts'
-import { LostLeaderships } from './lost-leaderships.ts'
+import { Grants } from '../lease/grants.ts'
 import { NodeVersions } from './node-versions.ts'
 import { type PreparedDecision, type PreparedEntries, UncommittedState } from './uncommitted-state.ts'
 import { QuorumRequests, type VoterCheck } from './quorum-requests.ts'
@@ -36,7 +36,7 @@ import { LeadershipLostError, type MetadataReplica } from './replica-types.ts'
 import { complete, type Steps } from '../../common/steps.ts'
 import { SerialJobs } from '../../io/serial-jobs.ts'
 import type { Turns } from '../../io/turns.ts'
-import { concernsRegistration, isFromClient, isQuorumRequest } from './request-kinds.ts'
+import { concernsRegistration, faultyBrokerOf, isFromClient, isQuorumRequest } from './request-kinds.ts'
 
 /** Options that are fixed at startup. */
 export interface ControllerOptions {
@@ -83,7 +83,7 @@ export class ActiveController {
   #state: UncommittedState | undefined
   /** The activation in progress, which is pending until the log has been replayed to its end. */
   #activation: Promise<UncommittedState | undefined> | undefined
-  #lostLeaderships = new LostLeaderships(0)
+  #grants = new Grants(0)
   #balancingTimer: Timer | undefined
   #closed = false
 
@@ -247,17 +247,14 @@ export class ActiveController {
       if (proposed.kind === 'notLeader') return { outcome: notActive, records: [], epoch }
       const before = state.image
       state.advance(image, proposed.baseOffset)
-      this.#lostLeaderships.appended(records, before, state.endOffset)
+      this.#grants.appended(records, before, state.endOffset, faultyBrokerOf(request))
       this.#comparisons.schedule()
-      this.#slowLeaders.appended(request, state.endOffset)
     }
     this.#touchSession(request, response)
     if (request.kind === 'brokerHeartbeat') {
       this.#slowLeaders.received(request, image)
-      const handoverEndOffset = this.#slowLeaders.handoverEndOf(request.brokerId) ?? 0
-      const leaseEndOffset = this.#lostLeaderships.endOffsetOf(request.brokerId)
-      response = { ...response, leaseEndOffset, committedEndOffset: this.#deps.replica.status().highWatermark }
-      if (handoverEndOffset > request.metadataEndOffset) response = { ...response, handoverEndOffset }
+      const { highWatermark } = this.#deps.replica.status()
+      response = { ...response, ...this.#grants.grant(request.brokerId, request.metadataEndOffset, highWatermark) }
     }
     return { outcome: { kind: 'answered', response, endOffset: state.endOffset }, records, epoch }
   }
@@ -343,7 +340,7 @@ export class ActiveController {
     const { logger, replica } = this.#deps
     const { epoch, image } = state
     this.#state = state
-    this.#lostLeaderships = new LostLeaderships(state.endOffset + entries.length)
+    this.#grants = new Grants(state.endOffset + entries.length)
     this.#sessions.begin()
     this.#scheduleBalancing()
     this.#comparisons.schedule()

@@ -9,26 +9,17 @@ import type { Clock, Logger, Random } from '../../common/deps.ts'
 import type { ControllerRequest, ControllerResponse, QuorumView } from '../controller/requests.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { RaftStatus } from '../../../raft/raft.ts'
-import { sameReplica } from '../../../raft/replica.ts'
 import { MalformedMessageError } from '../rpc/message-codec.ts'
-import { PeerError, type Payload, type PeerHandlers, type PeerIdentity, type Peers } from '../rpc/types.ts'
+import { PeerError, type PeerHandlers, type Peers } from '../rpc/types.ts'
 import type { ActiveController } from './active-controller.ts'
-import { isAllowed } from './allowed-requests.ts'
-import {
-  decodeOutcome,
-  decodeRequest,
-  encodeOutcome,
-  encodeRequest,
-  refused,
-  type RequestOutcome,
-} from './controller-codec.ts'
+import { decodeOutcome, encodeRequest, type RequestOutcome } from './controller-codec.ts'
 import { noMajority } from './no-majority.ts'
 import type { MetadataReplica } from './replica-types.ts'
-import { RepeatedRequests } from './repeated-requests.ts'
+import { type Detour, Detours } from './detours.ts'
+import { IncomingRequests } from './incoming-requests.ts'
 import { mayHaveActed, outcomeOfRetry, requestForRetry, requestWithRetries } from './retried-requests.ts'
 import type { HistoryEntry, LocalQuorumStatus, MetadataListener, Quorum } from './types.ts'
-import { lacksCommitted } from './fork-proof.ts'
-import { isFromClient } from './request-kinds.ts'
+import { isForwardedChange, isFromClient } from './request-kinds.ts'
 import { complete } from '../../common/steps.ts'
 import type { Turns } from '../../io/turns.ts'
 
@@ -54,6 +45,7 @@ export interface QuorumDeps {
 export interface NodeQuorum extends Quorum {
   /** Handlers of messages from the node's peers. */
   readonly handlers: PeerHandlers
+  readonly detours: Pick<Detours, 'sendAll'>
   /** The status of the local replica. */
   raftStatus(): RaftStatus
   /** Describes the quorum without a request. Returns undefined unless this node is the active controller. */
@@ -77,11 +69,6 @@ const maxPendingRequests = 1000
 /** Backoff between attempts to reach the active controller. */
 const minBackoffMs: Millis = 10
 const maxBackoffMs: Millis = 250
-/**
- * A node with a new directory may replace the voter with the same id only after that voter has not fetched for this
- * long. Connection state cannot be used for this check, because both nodes have the same id.
- */
-const deadVoterMs: Millis = 2000
 /**
  * The maximum wait for the effect of a request to be replayed locally. It applies to heartbeats, and to all requests
  * while the local disk is stalled.
@@ -112,11 +99,14 @@ interface PendingRequest<R extends ControllerRequest> {
   mayHaveApplied: boolean
   /** The reason why the last attempt failed. */
   why: string | undefined
+  /** True once a detour has the outcome. Another attempt could then undo later changes. */
+  isFinished: boolean
 }
 
 /** The quorum of one node. */
 export class ClusterQuorum implements NodeQuorum {
   readonly handlers: PeerHandlers
+  readonly detours = new Detours()
   readonly #options: QuorumOptions
   readonly #deps: QuorumDeps
   /** Callbacks that end pending waits when the quorum closes. */
@@ -127,19 +117,19 @@ export class ClusterQuorum implements NodeQuorum {
   readonly #disconnected = new Set<NodeId>()
   #pendingRequests = 0
   #lastNumber = 0
-  readonly #repeated = new RepeatedRequests()
   #closed = false
 
   constructor(options: QuorumOptions, deps: QuorumDeps) {
     this.#options = options
     this.#deps = deps
     const { replica, controller } = deps
+    const incoming = new IncomingRequests(deps)
     this.handlers = {
       message: (from, service, payload) => {
         if (service === 'raft') replica.message(from, payload)
       },
       request: (from, service, payload) => {
-        if (service === 'controller') return this.#handleRequest(from, payload)
+        if (service === 'controller') return incoming.handle(from, payload)
         return Promise.reject(new Error(`no handler for requests to ${service}`))
       },
       connected: (peer) => {
@@ -229,7 +219,7 @@ export class ClusterQuorum implements NodeQuorum {
     this.#pendingRequests++
     try {
       const deadline = this.#deps.clock.monotonic() + timeoutMs
-      return await this.#sendUntilAnswered({
+      const pending: PendingRequest<R> = {
         request,
         earlier: [],
         // Do not number describeQuorum requests. They are frequent, and would displace changes from the controller's
@@ -239,7 +229,11 @@ export class ClusterQuorum implements NodeQuorum {
         before: this.image,
         mayHaveApplied: false,
         why: undefined,
-      })
+        isFinished: false,
+      }
+      const direct = this.#sendUntilAnswered(pending)
+      if (!isForwardedChange(request)) return await direct
+      return await this.detours.race(direct, (detour) => this.#sendThrough(detour, pending))
     } finally {
       this.#pendingRequests--
     }
@@ -270,6 +264,7 @@ export class ClusterQuorum implements NodeQuorum {
     let attempts = 0
     for (;;) {
       if (this.#mustYield(pending.request)) await this.#deps.turns.next(clientWork)
+      if (pending.isFinished) throw this.#failure(pending)
       const { leader, epoch } = this.#deps.replica.status()
       if (leader === undefined) {
         const hasLeader = await this.#waitForStatus(
@@ -295,6 +290,23 @@ export class ClusterQuorum implements NodeQuorum {
       // failed.
       if (!hasNewEpoch && pauseMs >= leftMs) throw this.#failure(pending)
     }
+  }
+
+  /** Makes one attempt through another broker. It does not wait for the replay, which needs the direct link. */
+  async #sendThrough<R extends ControllerRequest>(
+    detour: Detour,
+    pending: PendingRequest<R>,
+  ): Promise<ControllerResponse<R> | undefined> {
+    const { request, number, earlier } = pending
+    const left = this.#remainingMs(pending)
+    pending.mayHaveApplied = true
+    if (!earlier.includes(request)) earlier.push(request)
+    const encoded = encodeRequest(request, withMargin(left), number, this.#deps.replica.lineage.recent)
+    const outcome = decodeOutcome<R['kind']>(request.kind, await detour(encoded, left))
+    if (outcome.kind === 'unknown') pending.request = requestForRetry(request, this.#deps.random)
+    if (outcome.kind === 'unknown' || outcome.kind === 'notActive') return undefined
+    pending.isFinished = true
+    return responseOf<R>(await this.#correctRetry(pending, outcome))?.response
   }
 
   /** Whether a client's request must continue in a later turn. One commit may complete a thousand of them. */
@@ -323,10 +335,7 @@ export class ClusterQuorum implements NodeQuorum {
       outcome.endOffset,
       isShort ? Math.min(this.#remainingMs(pending), shortReplayMs) : this.#remainingMs(pending),
     )
-    const final: RequestOutcome = pending.mayHaveApplied ? await this.#correctRetry(pending, outcome) : outcome
-    if (final.kind === 'refused') throw final.error
-    // TypeScript cannot correlate the kind of the request with the type of the response.
-    return final.kind === 'answered' ? { response: final.response as ControllerResponse<R> } : undefined
+    return responseOf<R>(pending.mayHaveApplied ? await this.#correctRetry(pending, outcome) : outcome)
   }
 
   #correctRetry(
@@ -447,43 +456,13 @@ export class ClusterQuorum implements NodeQuorum {
       return new ApiError('REQUEST_TIMED_OUT', `${reason}; the change may or may not have taken effect`)
     return new ApiError(disk === undefined ? 'NOT_CONTROLLER' : 'KAFKA_STORAGE_ERROR', reason)
   }
-
-  /** Handles a request from another node, which believes that this node is the active controller. */
-  async #handleRequest(from: PeerIdentity, { header }: Payload): Promise<Payload> {
-    const { request, timeoutMs, number, history } = decodeRequest(header)
-    // A controller that lacks the sender's committed entries has been replaced, or its log has forked from the
-    // sender's.
-    if (history !== undefined && lacksCommitted(this.#deps.replica.lineage.stored, history))
-      return { header: encodeOutcome(request?.kind, { kind: 'notActive' }), attachments: [] }
-    const outcome: RequestOutcome =
-      request === undefined
-        ? unknownKind
-        : (this.#rejection(from, request) ??
-          (await this.#repeated.once(from, number, () => this.#deps.controller.request(request, timeoutMs))))
-    return { header: encodeOutcome(request?.kind, outcome), attachments: [] }
-  }
-
-  /** Returns a rejection if the peer is not allowed to send this request. */
-  #rejection(from: PeerIdentity, request: ControllerRequest): RequestOutcome | undefined {
-    if (!isAllowed(from, request)) return notOwnBroker
-    if (request.kind !== 'removeVoter' || from.nodeId !== request.id || from.directoryId === request.directoryId)
-      return undefined
-    // The requesting node has lost its data directory and wants to remove the voter entry of that directory. Allow this
-    // only if the old voter has stopped fetching.
-    const { replica } = this.#deps
-    const voter = replica.status().replicas.find(({ key }) => sameReplica(key, request))
-    return voter === undefined || replica.silentMs(voter) >= deadVoterMs
-      ? undefined
-      : refused(
-          'DUPLICATE_VOTER',
-          `node ${request.id} is running and is a voter with directory id ${request.directoryId}: two nodes must not have the same node.id`,
-        )
-  }
 }
 
-const unknownKind = refused(
-  'UNSUPPORTED_VERSION',
-  'the active controller runs an earlier release that does not support this request',
-)
-
-const notOwnBroker = refused('INVALID_REQUEST', 'a node must not send requests for another broker')
+/** Returns the response of a final outcome. Throws ApiError for a rejection. */
+function responseOf<R extends ControllerRequest>(
+  outcome: RequestOutcome,
+): { readonly response: ControllerResponse<R> } | undefined {
+  if (outcome.kind === 'refused') throw outcome.error
+  // TypeScript cannot correlate the kind of the request with the type of the response.
+  return outcome.kind === 'answered' ? { response: outcome.response as ControllerResponse<R> } : undefined
+}

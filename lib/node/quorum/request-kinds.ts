@@ -40,3 +40,16 @@ const ownKinds: ReadonlySet<ControllerRequest['kind']> = new Set([
 export function isFromClient({ kind }: ControllerRequest): boolean {
   return !ownKinds.has(kind)
 }
+
+/** Whether a request is a change that a client waits for, so that another broker may relay it to the controller. */
+export function isForwardedChange(request: ControllerRequest): boolean {
+  return isFromClient(request) && !isQuorumRequest(request) && request.kind !== 'challengeLeader'
+}
+
+/** Returns the broker from which a request takes leaderships because of a fault, if there is one. */
+export function faultyBrokerOf(request: ControllerRequest): NodeId | undefined {
+  const { kind } = request
+  return kind === 'replaceSlowLeader' || kind === 'fenceBroker' || (kind === 'brokerHeartbeat' && request.isDiskFull)
+    ? request.brokerId
+    : undefined
+}

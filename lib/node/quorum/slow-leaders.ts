@@ -1,11 +1,10 @@
 /** Collects the verdicts of brokers on the active controller, and starts the handover from a leader that complains. */
 import type { Clock } from '../../common/deps.ts'
-import type { Millis, NodeId, Offset } from '../../common/ids.ts'
+import type { Millis, NodeId } from '../../common/ids.ts'
 import { demotedBrokers, isCutOff } from '../controller/bad-links.ts'
 import { isUnfenced } from '../controller/broker-state.ts'
 import { BrokerVerdicts, type VerdictsOf } from '../controller/broker-verdicts.ts'
 import type { Heartbeat } from '../controller/brokers.ts'
-import type { DecidedRequest } from '../controller/requests.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 
 /** Dependencies of `SlowLeaders`. */
@@ -28,7 +27,6 @@ export class SlowLeaders {
   readonly #deps: SlowLeaderDeps
   readonly #verdicts: BrokerVerdicts
   readonly #deciding = new Set<NodeId>()
-  readonly #handoverEnds = new Map<NodeId, Offset>()
 
   constructor(sessionTimeoutMs: Millis, deps: SlowLeaderDeps) {
     this.#deps = deps
@@ -65,21 +63,8 @@ export class SlowLeaders {
     queueMicrotask(() => void this.#deps.replace(brokerId).then(() => this.#deciding.delete(brokerId)))
   }
 
-  /** Records the end of a decision's entries, if the decision takes leaderships from a broker because of a fault. */
-  appended(request: DecidedRequest, endOffset: Offset): void {
-    const { kind } = request
-    if (kind === 'replaceSlowLeader' || kind === 'fenceBroker' || (kind === 'brokerHeartbeat' && request.isDiskFull))
-      this.#handoverEnds.set(request.brokerId, endOffset)
-  }
-
-  /** The offset up to which a broker must replay the metadata to know of its last handover. */
-  handoverEndOf(brokerId: NodeId): Offset | undefined {
-    return this.#handoverEnds.get(brokerId)
-  }
-
-  /** Discards the offsets when the controller becomes inactive, because their entries may never be committed. */
+  /** Called when the controller becomes inactive. */
   end(): void {
-    this.#handoverEnds.clear()
     this.demoted = []
   }
 }

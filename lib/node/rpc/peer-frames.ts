@@ -37,6 +37,7 @@ const serviceNumbers: Readonly<Record<PeerService, number>> = {
   leadership: 6,
   repair: 7,
   diagnostics: 9,
+  relay: 10,
 }
 const servicesByNumber = new Map(
   (Object.keys(serviceNumbers) as PeerService[]).map((service) => [serviceNumbers[service], service]),

@@ -8,7 +8,7 @@ import type { Clock, Logger, Random } from '../../common/deps.ts'
 import type { LogLevels } from '../../common/log-levels.ts'
 import type { Later } from '../../io/later.ts'
 import type { Turns } from '../../io/turns.ts'
-import type { Broker } from '../broker/types.ts'
+import type { Broker, OffsetLookup, OffsetResult } from '../broker/types.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import type { ApiSchema, Decoded, Encodable, Fields } from '../../protocol/schema.ts'
 import type { Quorum } from '../quorum/types.ts'
@@ -101,7 +101,9 @@ export interface Services {
    */
   hungBrokers?(): ReadonlySet<NodeId>
   /** Whether this broker sends its clients to other brokers. */
-  readonly isOutdated?: (() => boolean) | undefined
+  readonly isCutOff?: (() => boolean) | undefined
+  /** Repeats a lookup at the current leader, if this broker was the leader before. */
+  readonly lookUpAtSuccessor?: ((lookup: OffsetLookup) => Promise<OffsetResult | undefined>) | undefined
   /** Returns this broker's verdicts about itself and its peers. */
   readonly health?: (() => BrokerHealth | undefined) | undefined
   /** Undefined unless `chaos.enabled` is true. */

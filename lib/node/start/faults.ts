@@ -12,6 +12,7 @@ import type { FaultDecision, PeerFaults } from '../rpc/deps.ts'
 import type { FaultControl } from '../server/handler.ts'
 import type { DiskFault, DiskFaults } from '../../../storage/types.ts'
 import { systemClock } from '../../common/system-deps.ts'
+import { blockingCall } from '../../platform/watchdog/blocking-calls.ts'
 import { CpuFault } from './process/cpu-fault.ts'
 
 /** Faults of one direction of a link. */
@@ -95,7 +96,8 @@ export class NodeFaults implements FaultControl, PeerFaults, DiskFaults {
 
   /** Makes a slow disk block the event loop, which a node that shares its process with a test must not do. */
   allowBlocking(): void {
-    this.block = (delayMs) => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, delayMs)
+    this.block = (delayMs) =>
+      void blockingCall(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, delayMs))
   }
 
   #decide({ isCut, lostPerMillion, decision }: DirectionFaults): FaultDecision {

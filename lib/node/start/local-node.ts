@@ -1,7 +1,6 @@
 /** The view of this node that its HTTP listener serves. Each startup phase adds the components that it has started. */
 import type { NodeBroker } from '../broker/broker.ts'
 import type { HealthMonitor } from '../broker/health/health-monitor.ts'
-import type { AuthorityWatch } from '../broker/leadership/authority.ts'
 import { ClientError } from '../../client/errors.ts'
 import { type Address, formatAddress } from '../../common/address.ts'
 import type { NodeId } from '../../common/ids.ts'
@@ -17,7 +16,7 @@ import type { NodeQuorum } from '../quorum/quorum.ts'
 import type { Store } from '../../../storage/types.ts'
 import type { LocalReplica } from './listeners/controller-clients.ts'
 import type { CertificateExpiry } from './security/certificate-expiry.ts'
-import type { BrokerRegistration } from './membership/broker-registration.ts'
+import type { LeaseWatch } from './membership/lease-watch.ts'
 import { healthMetrics } from './metrics/health-metrics.ts'
 import { NodeMetrics } from './metrics/node-metrics.ts'
 import type { NodeOptions } from './types.ts'
@@ -35,10 +34,9 @@ export interface NodeParts {
   readonly directoryCheck?: { readonly advice: string | undefined }
   /** Set if the node has left its cluster because of a fork. The message gives the cause and the operator's options. */
   readonly fork?: string
-  readonly registration?: BrokerRegistration
+  readonly lease?: LeaseWatch
   readonly broker?: NodeBroker
   readonly health?: HealthMonitor
-  readonly authority?: AuthorityWatch
   /** The endpoints at which this node serves clients. */
   readonly endpoints?: readonly Endpoint[]
   /** Whether the node is currently serving clients. */
@@ -108,15 +106,15 @@ export class LocalNodeView implements LocalNode {
 
   unreadyReason(): string | undefined {
     if (this.#parts.fork !== undefined) return this.#parts.fork
-    const { quorum, store, registration, broker, isServing } = this.#parts
+    const { quorum, store, lease, broker, isServing } = this.#parts
     if (quorum === undefined || store === undefined)
       return ['The node is starting.', this.#parts.directoryCheck?.advice].filter(Boolean).join(' ')
     if (store.logs.state !== 'open') return 'The disk is full.'
     if (!this.#config['process.roles'].includes('broker'))
       return quorum.leader === undefined ? 'There is no active controller.' : undefined
-    if (isServing !== true || registration === undefined) return 'The broker is starting or stopping.'
+    if (isServing !== true || lease === undefined) return 'The broker is starting or stopping.'
     // A load balancer must keep sending clients to a broker that serves them while the controller is down.
-    const isCutOff = registration.isSessionExpired && broker?.leadership.isFollowed !== true
+    const isCutOff = lease.isSessionExpired && broker?.leadership.isFollowed !== true
     if (isCutOff || quorum.image.brokers.get(this.nodeId)?.fenced !== false)
       return 'The broker has no contact with the active controller.'
     return undefined

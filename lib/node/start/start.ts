@@ -43,6 +43,7 @@ import { peerTransport, tlsListeners } from './security/listener-security.ts'
 import { LocalNodeView } from './local-node.ts'
 import { bindPeers } from './listeners/peer-listener.ts'
 import { PeerRouter } from './listeners/peer-router.ts'
+import { RelayedRequests } from './relay/relayed-requests.ts'
 import { systemClock, systemRandom } from '../../common/system-deps.ts'
 import { quorumSettings } from './settings.ts'
 import { awaitQuorum } from './membership/quorum-wait.ts'
@@ -105,7 +106,7 @@ async function runPhases(context: NodeContext): Promise<RunningNode> {
     const registration = await timed('registerBroker', registerBroker(broker))
     const partitions = await timed('openPartitions', openPartitions(broker, registration))
     await timed('serveClients', serveClients(broker, registration, partitions))
-    context.view.add({ registration, broker: partitions, isServing: true })
+    context.view.add({ broker: partitions, isServing: true })
     context.shutdown.push(() => context.view.add({ isServing: false }))
   }
   return runningNode(context, storage, membership.quorum)
@@ -309,7 +310,8 @@ async function joinQuorum(
   context.view.add({ replica: { clusterId, listener: peerListenerName(config), quorum } })
   const ownReport = async () => (await import('./diagnostics/node-report.ts')).nodeReport(context, quorum)
   const reports = new NodeReports(settings, { quorum, peers, ownReport })
-  const peerRouter = new PeerRouter(quorum.handlers, () => reports.of(nodeId))
+  const relayed = new RelayedRequests({ nodeId, quorum, peers, turns: context.turns })
+  const peerRouter = new PeerRouter(quorum.handlers, () => reports.of(nodeId), relayed)
   directoryCheck.watch(quorum)
   context.view.add({ directoryCheck })
   const local = { nodeId, directoryId, incarnationId, clusterId, release: 'samsa', historyCheck: directoryCheck }

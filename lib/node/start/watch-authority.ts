@@ -1,67 +1,117 @@
-/** Connects a broker's authority to its lease, its leaders and its clients. */
-import type { Millis, NodeId } from '../../common/ids.ts'
+/** Connects a broker's lease to its peers, its metadata and its clients. */
+import { assert } from '../../common/assert.ts'
+import type { Millis, NodeId, Offset } from '../../common/ids.ts'
 import type { NodeBroker } from '../broker/broker.ts'
-import { AuthorityWatch } from '../broker/leadership/authority.ts'
 import { pingBroker } from '../broker/leadership/follower-polls.ts'
-import type { AskNode } from '../broker/transactions/transaction-coordinator-service.ts'
+import type { Testimony } from '../lease/authority.ts'
+import { leaseTimes } from '../lease/times.ts'
 import { replacedLeaders } from '../metadata/replaced-leaders.ts'
+import { noMajority } from '../quorum/no-majority.ts'
+import type { Payload } from '../rpc/types.ts'
 import type { Dispatcher } from '../server/network/dispatch.ts'
+import { askService } from './ask-service.ts'
 import type { BrokerContext } from './context.ts'
-import type { BrokerRegistration, ContactListener } from './membership/broker-registration.ts'
 import { ClientRedirects } from './membership/client-redirects.ts'
+import { LeaseWatch } from './membership/lease-watch.ts'
+import { OffsetLookups } from './relay/offset-lookups.ts'
+import { Relay } from './relay/relay.ts'
 
 /** The time in which waiting requests can fail with an error, which is more specific than a disconnect. */
 const disconnectDelayMs: Millis = 100
 
-/** Creates the watch, which is idle while the broker's heartbeats succeed. */
-export function watchAuthority(context: BrokerContext, session: BrokerRegistration, askNode: AskNode): AuthorityWatch {
-  const { config, settings, quorum, peers, runningClock, shutdown } = context
-  const authority = new AuthorityWatch({
-    nodeId: settings.nodeId,
-    sessionTimeoutMs: config['broker.session.timeout.ms'],
-    clock: runningClock,
-    session,
-    image: () => quorum.image,
-    isConnected: (nodeId) => peers.isConnected(nodeId),
-    ping: (nodeId, timeoutMs) => pingBroker(askNode, nodeId, timeoutMs, undefined),
+/** Creates the broker's lease. */
+export function watchLease(context: BrokerContext, heartbeatSoon: () => void): LeaseWatch {
+  const { config, settings, quorum, peers, clock, runningClock, logger } = context
+  const { nodeId } = settings
+  const askNode = askService(context, 'leadership')
+  return new LeaseWatch(leaseTimes(config['broker.session.timeout.ms'], config['broker.heartbeat.interval.ms']), {
+    nodeId,
+    clock,
+    logger,
+    heartbeatSoon,
+    pausedMs: () => runningClock.pausedMs,
+    ping: (peer, timeoutMs) => pingBroker(askNode, peer, timeoutMs, undefined),
+    observe() {
+      const { highWatermark, voters } = quorum.status()
+      return {
+        received: Math.max(highWatermark, quorum.image.endOffset),
+        applied: quorum.appliedEndOffset,
+        peers: [...quorum.image.brokers.values()].flatMap(({ brokerId, fenced }) =>
+          brokerId !== nodeId && !fenced && peers.isConnected(brokerId) ? brokerId : [],
+        ),
+        mayHaveQuorum: noMajority(voters) === undefined,
+        disk: hasSlowDisk(context) ? 'slow' : 'good',
+      }
+    },
   })
-  shutdown.push(() => authority.close())
-  return authority
 }
 
-/** Returns the listener that passes the state of the lease to the watch and to the leaders. */
-export function contactListener({ leadership }: NodeBroker, authority: AuthorityWatch): ContactListener {
-  return {
-    contactChanged(isLost) {
-      authority.check()
-      leadership.contactChanged(isLost)
-    },
-    heartbeatOverdue() {
-      authority.heartbeatOverdue()
-      leadership.heartbeatOverdue()
-    },
-    controllerResponded: (endOffset) => authority.controllerResponded(endOffset),
-  }
+function hasSlowDisk({ view }: BrokerContext): boolean {
+  return view.parts.health?.report.own.disk.standing === 'slow'
+}
+
+/** Returns a function that tells another broker what this one knows about its lease. */
+export function testimonies(context: BrokerContext, lease: LeaseWatch): (asking: NodeId) => Testimony {
+  const replacedEnds = new Map<NodeId, Offset>()
+  onLeadersReplaced(context, (replaced, endOffset) => replaced.forEach((id) => replacedEnds.set(id, endOffset)))
+  return (asking) => ({
+    leasedEndOffset:
+      lease.isHeartbeatOverdue || lease.confirmedAt === -Infinity ? undefined : context.quorum.image.endOffset,
+    replacedEndOffset: replacedEnds.get(asking) ?? 0,
+  })
 }
 
 /** Calls `listener` once the broker has applied a change that took leaderships from the given brokers. */
 export function onLeadersReplaced(
   { quorum, shutdown }: BrokerContext,
-  listener: (ids: ReadonlySet<NodeId>) => void,
+  listener: (ids: ReadonlySet<NodeId>, endOffset: Offset) => void,
 ): void {
   let before = quorum.image
   const unsubscribe = quorum.subscribe((delta, image) => {
     const replaced = replacedLeaders(before, image, delta)
     before = image
-    if (replaced.size > 0) void quorum.whenApplied(image.endOffset).then(() => listener(replaced))
+    if (replaced.size > 0) void quorum.whenApplied(image.endOffset).then(() => listener(replaced, image.endOffset))
   })
   shutdown.push(unsubscribe)
 }
 
-/** Sends clients to other brokers whenever this broker may have been replaced. */
-export function redirectClients(context: BrokerContext, { leadership }: NodeBroker, dispatcher: Dispatcher): void {
-  const { settings, listeners, clock, logger } = context
-  const { authority, health } = context.view.parts
+/** Serves the offset lookups of former leaders, and returns the function that makes this broker's own. */
+export function relayLookups(context: BrokerContext, broker: NodeBroker): OffsetLookups['atSuccessor'] {
+  const { settings, quorum, runningClock: clock, peerRouter, view, shutdown } = context
+  const { health } = view.parts
+  assert(health !== undefined, 'the partitions are open before clients are served')
+  const askNode = askService(context, 'relay')
+  const lookups = new OffsetLookups({ nodeId: settings.nodeId, clock, quorum, broker, health, askNode })
+  peerRouter.relayed.lookups = lookups
+  shutdown.push(() => void (peerRouter.relayed.lookups = undefined))
+  return (lookup) => lookups.atSuccessor(lookup)
+}
+
+type PeerHandler = (payload: Payload) => Promise<Payload>
+
+/** Holds the requests of other brokers to leaders and coordinators, as a connection holds those of a client. */
+export function behindGate(lease: LeaseWatch, handle: PeerHandler): PeerHandler {
+  return (payload) => {
+    if (!lease.holdsRequests) return handle(payload)
+    // The connection reuses the memory of the payload.
+    const copy = {
+      header: Buffer.from(payload.header),
+      attachments: payload.attachments.map((part) => Buffer.from(part)),
+    }
+    return new Promise<void>((resolve) => lease.hold(resolve)).then(() => handle(copy))
+  }
+}
+
+/** Holds, relays or redirects the requests of clients whenever this broker may have been replaced. */
+export function redirectClients(
+  context: BrokerContext,
+  { leadership }: NodeBroker,
+  lease: LeaseWatch,
+  dispatcher: Dispatcher,
+): void {
+  const { settings, identity, incarnationId, quorum, peerRouter, listeners, clock, logger, shutdown } = context
+  const { nodeId } = settings
+  const relay = new Relay({ nodeId, directoryId: identity.directoryId, incarnationId }, askService(context, 'relay'))
   const redirects = new ClientRedirects({
     logger,
     countLeaders: () => leadership.countLeaders(),
@@ -71,13 +121,24 @@ export function redirectClients(context: BrokerContext, { leadership }: NodeBrok
     },
     disconnectOutside: (scope) =>
       void clock.after(disconnectDelayMs, () => {
-        if (dispatcher.limit !== undefined) listeners.disconnectOutside(scope)
+        if (dispatcher.limit !== undefined)
+          listeners.disconnectOutside(scope, lease.relay === undefined ? 'abandon' : 'finish')
       }),
   })
-  if (authority !== undefined) authority.onCheck = (current) => redirects.update(current)
+  dispatcher.gate = lease
+  peerRouter.relayed.dispatcher = dispatcher
+  shutdown.push(() => void (peerRouter.relayed.dispatcher = undefined))
+  lease.onCheck((authority) => {
+    const peer = lease.relay
+    if (peer !== undefined && dispatcher.relay === undefined)
+      logger.info({ peer }, 'relaying the requests about metadata to another broker')
+    dispatcher.relay = peer === undefined ? undefined : relay.forClients(peer)
+    if (peer !== undefined && (lease.hasWaited || authority === 'cutOff'))
+      quorum.detours.sendAll(relay.forChanges(peer))
+    redirects.update(authority)
+  })
   // Requests that wait for a slow disk cannot be cancelled, and would hold back all later responses.
   onLeadersReplaced(context, (replaced) => {
-    if (replaced.has(settings.nodeId) && health?.report.own.disk.standing === 'slow')
-      listeners.disconnectOutside('node')
+    if (replaced.has(nodeId) && hasSlowDisk(context)) listeners.disconnectOutside('node', 'finish')
   })
 }

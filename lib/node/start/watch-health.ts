@@ -1,9 +1,9 @@
 /** Connects a broker's health monitor to its event loop, its disk and its peers. */
 import type { BrokerConfig } from '../../config/resolve.ts'
 import { HealthMonitor } from '../broker/health/health-monitor.ts'
-import { pingBroker } from '../broker/leadership/follower-polls.ts'
-import type { AskNode } from '../broker/transactions/transaction-coordinator-service.ts'
+import { pingBroker, type PingResponse } from '../broker/leadership/follower-polls.ts'
 import { latenessLimits } from '../replication/lateness.ts'
+import { askService } from './ask-service.ts'
 import type { BrokerContext } from './context.ts'
 
 /** Kafka's default for `replica.lag.time.max.ms`. */
@@ -18,7 +18,8 @@ export function avoidsSlowBrokers(config: BrokerConfig): boolean {
 }
 
 /** Creates the monitor, which collects no evidence until it is started. */
-export function watchHealth(context: BrokerContext, askNode: AskNode): HealthMonitor {
+export function watchHealth(context: BrokerContext, onResponse: (response: PingResponse) => void): HealthMonitor {
+  const askNode = askService(context, 'leadership')
   const { config, settings, quorum, peers, store, clock, runningClock, logger, faults, shutdown } = context
   const health = new HealthMonitor(
     {
@@ -34,7 +35,11 @@ export function watchHealth(context: BrokerContext, askNode: AskNode): HealthMon
       isConnected: (nodeId) => peers.isConnected(nodeId),
       isOverloaded: () =>
         context.turns.hasBacklog && Object.values(context.budget.pools).some(({ hasRoom }) => !hasRoom),
-      ping: (...request) => pingBroker(askNode, ...request),
+      async ping(...request) {
+        const response = await pingBroker(askNode, ...request)
+        if (response !== undefined) onResponse(response)
+        return response
+      },
     },
   )
   runningClock.onPause = (pauseMs) => health.paused(pauseMs)

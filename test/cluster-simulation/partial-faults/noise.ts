@@ -1,4 +1,4 @@
-/** Disturbances that a healthy cluster across zones sees. The cluster must not react to any of them. */
+/** Disturbances that a healthy cluster across zones sees. The cluster must not react to them, or fail a request. */
 import { throwError } from '../../../lib/client/admin/changes.ts'
 import { alterConfigs } from '../../../lib/client/admin/configs.ts'
 import { alterReassignments } from '../../../lib/client/admin/reassignments.ts'
@@ -11,16 +11,24 @@ import type { JobDeps } from '../jobs/job.ts'
 import { type PartialCase, replicasOf } from './cases.ts'
 import { retransmissionMs } from './faults.ts'
 import type { Observer } from './observer.ts'
+import type { Workload } from './workload.ts'
 
 const pauseIntervalMs: Millis = 5000
 
-export async function makeNoise(partial: PartialCase, observer: Observer, scene: Scene, deps: JobDeps): Promise<void> {
+export async function makeNoise(
+  partial: PartialCase,
+  observer: Observer,
+  workload: Workload,
+  scene: Scene,
+  deps: JobDeps,
+): Promise<void> {
   const { cluster, world } = scene
   const { choice, clock } = deps
   const epochOf = () => Math.max(...cluster.nodes.map(({ running }) => running?.quorum.epoch ?? 0))
   const epoch = epochOf()
   const moved = choice.below(2) === 0 ? await reassign(partial, deps) : undefined
   let longestMs = 0
+  workload.takeFailures()
   for (const round of [0, 1]) {
     const isWholeMachine = choice.below(3) === 0
     const pauseMs = isWholeMachine ? choice.pick([300, 1500, 4000, 60_000]) : choice.pick([200, 450, 1000])
@@ -38,6 +46,11 @@ export async function makeNoise(partial: PartialCase, observer: Observer, scene:
   const changes = observer.changes.filter(({ partition, kind }) => partition !== moved || kind === 'removed')
   if (changes.length > 0)
     deps.fail(`without a fault, the cluster made these changes: ${JSON.stringify(changes)} (${what})`)
+  // All clients retry these errors, which a transaction gets while the markers of the previous one wait for a node.
+  const failures = workload
+    .takeFailures()
+    .filter((failure) => !/^transaction .*(CONCURRENT_TRANSACTIONS|NOT_ENOUGH_REPLICAS)/.test(failure))
+  if (failures.length > 0) deps.fail(`without a fault, requests failed: ${failures.join('; ')} (${what})`)
   const verdict = [...cluster.messages].find((message) => message.endsWith('is slow'))
   if (verdict !== undefined) deps.fail(`without a fault, a node logged "${verdict}" (${what})`)
   if (longestMs <= 500 && epochOf() !== epoch) deps.fail(`a pause of ${longestMs} ms caused an election (${what})`)

@@ -6,6 +6,7 @@ import { systemClock as clock } from '../../../lib/common/system-deps.ts'
 import { type BatchOptions, buildBatch } from '../../../lib/protocol/records/batch-builder.ts'
 import { produce } from '../../../lib/protocol/schemas/00-produce.ts'
 import { fetch } from '../../../lib/protocol/schemas/01-fetch.ts'
+import { listOffsets } from '../../../lib/protocol/schemas/02-list-offsets.ts'
 import { metadata } from '../../../lib/protocol/schemas/03-metadata.ts'
 import { offsetCommit } from '../../../lib/protocol/schemas/08-offset-commit.ts'
 import { offsetFetch } from '../../../lib/protocol/schemas/09-offset-fetch.ts'
@@ -94,6 +95,15 @@ const readCommitted: Operation = async ({ client, partition }) => {
   return async () => {
     for (const from = fetchOffset; fetchOffset === from;) await client.send({ topic: busyTopic, partition }, poll)
   }
+}
+
+const endOffset: Operation = async ({ client, partition }) => {
+  const topics = [{ name: busyTopic, partitions: [{ partitionIndex: partition, timestamp: -1 }] }]
+  return () =>
+    client.send({ topic: busyTopic, partition }, async (to) => {
+      const response = await to.request(listOffsets, { replicaId: -1, timeoutMs: 30_000, topics })
+      check(response.topics[0]?.partitions[0]?.errorCode)
+    })
 }
 
 const groupOf = (key: string) => ({ key, keyType: 0 }) as const
@@ -196,7 +206,8 @@ const administration: Operation = async ({ client, node }) => {
   const create = async (to: Connection, name: string): Promise<void> => {
     const topics = [{ name, numPartitions: 1, replicationFactor: 2, assignments: [], configs: [] }]
     const code = (await to.request(createTopics, { topics, timeoutMs: 30_000 })).topics[0]?.errorCode
-    if (code !== errorCode('TOPIC_ALREADY_EXISTS')) check(code)
+    if (code === errorCode('TOPIC_ALREADY_EXISTS')) client.failures = [...client.failures, 'TOPIC_ALREADY_EXISTS']
+    else check(code)
   }
   const describe = async (to: Connection, name: string): Promise<void> => {
     const input = { topics: [{ name, topicId: zeroUuid }], allowAutoTopicCreation: false }
@@ -214,6 +225,7 @@ export const operations: Readonly<Record<string, Operation>> = {
   'plain write': plainWrite,
   transaction,
   read_committed: readCommitted,
+  'end offset': endOffset,
   'classic group': classicMember,
   'consumer group': consumerMember,
   'stable offsets': stableOffsets,

@@ -17,6 +17,7 @@ import { whyNotWhole } from '../progress.ts'
 import { limitOf, type PartialCase, type PartialFault, replicasOf, requestTimeoutOf } from './cases.ts'
 import { watchEndOffsets } from './end-offsets.ts'
 import { inject } from './faults.ts'
+import { bootstrapProblem } from './new-clients.ts'
 import { addDistance, makeNoise } from './noise.ts'
 import { type Change, isEnough, Observer } from './observer.ts'
 import { Workload } from './workload.ts'
@@ -73,7 +74,7 @@ export async function playPartialFault(partial: PartialCase, plan: Plan, scene: 
   const stage: Stage = { partial, plan, scene, deps, observer, workload, isolatedAt: new Map() }
   const isAlone = (id: NodeId) => clock.monotonic() > (stage.isolatedAt.get(id) ?? Infinity) + keepAliveMs
   const stopWatching = watchEndOffsets(deps, clientAt, isAlone)
-  if (partial.mode === 'noise') await makeNoise(partial, observer, scene, deps)
+  if (partial.mode === 'noise') await makeNoise(partial, observer, workload, scene, deps)
   else {
     await outlast(stage, acksAll)
     if (partial.second !== undefined) await outlastSecond(partial.second, stage)
@@ -169,11 +170,22 @@ async function outlast(stage: Stage, writers: readonly Writer[]): Promise<void> 
   const { partial, plan, scene, deps, observer, workload } = stage
   const { clock, choice } = deps
   const { controller, suspects, faultAt, limitMs, fail, isProtected, checkOperations, heal } = begin(partial, stage)
-  await delay(clock, Math.max(5000, limitMs + 1000))
+  workload.takeFailures()
+  await delay(clock, limitMs + 500)
+  if (!partial.kind.isSilent)
+    for (const id of suspects) void bootstrapProblem(id, deps.topic).then((problem) => problem && fail(problem))
+  await delay(clock, Math.max(4500 - limitMs, 500))
   const misnamed = await checkNaming(partial, suspects, controller, observer, scene, deps)
   if (misnamed !== undefined) fail(misnamed)
   await delay(clock, faultAt + limitMs + 4000 - clock.monotonic())
   checkOperations()
+  // A third broker relays the requests, including the changes that were in flight.
+  if (['cut link', 'one-way link'].includes(partial.kind.name)) {
+    const needless = workload
+      .takeFailures()
+      .filter((failure) => /disconnect|TOPIC_ALREADY_EXISTS|^end offset.*NOT_LEADER/.test(failure))
+    if (needless.length > 0) fail(`one bad link caused ${needless.join('; ')}`)
+  }
   const isLong = choice.seed % longEvery === 0 && partial.second === undefined
   // One late failover, which a lossy link to the controller can cause, is more than 1% of so few writes.
   if (

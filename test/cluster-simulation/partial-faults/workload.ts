@@ -79,6 +79,15 @@ export class Workload {
     return late.length === 0 ? undefined : `after the fault at ${Math.round(faultAt)}, ${late.join('; ')}`
   }
 
+  /** Returns the failed attempts since the last call. Some clients would pass each of them to the application. */
+  takeFailures(): readonly string[] {
+    return this.#runners.flatMap(({ name, client }) => {
+      const { failures } = client
+      client.failures = []
+      return failures.map((failure) => `${name}: ${failure}`)
+    })
+  }
+
   stop(): void {
     this.#isStopped = true
     for (const { client } of this.#runners) client.close()

@@ -5,6 +5,9 @@ import type { Cluster } from '../../../lib/client/cluster.ts'
 import { GroupCoordinator } from '../../../lib/client/group-coordinator.ts'
 import { TransactionalProducer } from '../../../lib/client/producer/transactional-producer.ts'
 import { withTimeLimit } from '../../../lib/client/time-limit.ts'
+import { errorName, isRetriable } from '../../../lib/common/errors.ts'
+import { delay } from '../../../lib/io/delay.ts'
+import { initProducerId } from '../../../lib/protocol/schemas/22-init-producer-id.ts'
 import type { Millis, Offset } from '../../../lib/common/ids.ts'
 import { eventually, type JobDeps, readTopic } from '../jobs/job.ts'
 
@@ -82,6 +85,39 @@ export class Application {
       }),
     )
     cluster.close()
+  }
+
+  /** Fails the history unless a reboot that loses nothing keeps the groups' offsets, and keeps a producer fenced. */
+  async keepsStateAcross(reboot: () => Promise<void>): Promise<void> {
+    const { topic, newClient, fail } = this.#deps
+    const offsets = async () => {
+      const cluster = newClient()
+      const [group] = await fetchOffsets(new GroupCoordinator(cluster, 'billing'), [{ topic, partition: 0 }], attemptMs)
+      const [share] = await describeShareOffsets(cluster, 'workers', attemptMs)
+      return `${group?.offset} and ${share?.startOffset}`
+    }
+    const initialize = async (producer = {}) => {
+      let response
+      await eventually(this.#deps, 20_000, async () => {
+        const cluster = newClient()
+        const input = { transactionalId: 'fenced', transactionTimeoutMs, ...producer }
+        const ask = async (id) => (await cluster.broker(id)).request(initProducerId, input)
+        const responses = await Promise.all(this.#deps.brokerIds.map(ask))
+        response = responses.find(({ errorCode }) => errorCode === 0 || !isRetriable(errorName(errorCode)))
+        return response === undefined ? 'no coordinator responds' : undefined
+      })
+      return response
+    }
+    await this.step()
+    const { producerId, producerEpoch } = await initialize()
+    await initialize()
+    await delay(this.#deps.clock, 1000)
+    const before = await offsets()
+    await reboot()
+    const error = errorName((await initialize({ producerId, producerEpoch })).errorCode)
+    if (error !== 'PRODUCER_FENCED') fail(`after a reboot, a fenced producer got ${error}`)
+    const after = await offsets()
+    if (after !== before) fail(`a reboot has moved the groups from ${before} to ${after}`)
   }
 
   /** Returns a problem while a transaction is open. Unlike `findProblem`, it starts no producer that could end it. */

@@ -52,6 +52,13 @@ export async function playOutages(scene: Scene, deps: JobDeps): Promise<void> {
   }
   await application.commitAcross(() => restartOneNode(scene, deps))
   await waitUntilWhole(scene, deps)
+  if (choice.seed % 3 === 1)
+    await application.keepsStateAcross(async () => {
+      for (const node of cluster.nodes) cluster.losePower(node, 1)
+      await delay(clock, 10)
+      for (const node of cluster.nodes) cluster.start(node)
+      await waitUntilWhole(scene, deps)
+    })
   await compareReplicas(deps, progressMs)
 }
 

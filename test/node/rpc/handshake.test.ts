@@ -40,7 +40,7 @@ t.test("the peer handshake's hello message carries the node's identity", (t) => 
     wantedNodeId: 1,
     history: undefined,
     channel: undefined,
-    services: ['raft', 'controller', 'replica', 'transaction', 'share', 'leadership', 'repair', 'diagnostics'],
+    services: ['raft', 'controller', 'replica', 'transaction', 'share', 'leadership', 'repair', 'diagnostics', 'relay'],
     peer: {
       nodeId: 7,
       directoryId: uuid('e'),

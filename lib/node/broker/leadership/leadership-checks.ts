@@ -1,7 +1,6 @@
 /**
  * Determines whether the leaders on this broker may have been replaced. The broker's session with the controller
- * normally rules that out. Without a session, the broker polls its followers: a new leader must come from the ISR or
- * the ELR, so no new leader exists while all those replicas still follow the current one.
+ * normally rules that out. Without a session, the broker polls its followers (lease/confirmations.ts).
  */
 import type { ErrorName } from '../../../common/errors.ts'
 import type { LeaderEpoch, Millis, NodeId } from '../../../common/ids.ts'
@@ -9,7 +8,8 @@ import type { Clock, Timer } from '../../../common/deps.ts'
 import { maximalIsr } from '../../replication/isr.ts'
 import type { Partition } from '../partition.ts'
 import type { AskNode } from '../transactions/transaction-coordinator-service.ts'
-import type { AuthorityWatch } from './authority.ts'
+import type { Authority } from '../../lease/authority.ts'
+import { type Confirmations, confirmedUntil } from '../../lease/confirmations.ts'
 import type { ControllerContact, Need } from './controller-contact.ts'
 import { FollowerPolls } from './follower-polls.ts'
 import { forEachStep, type Steps } from '../../../common/steps.ts'
@@ -22,6 +22,8 @@ export interface BrokerSession {
   readonly isHeartbeatOverdue?: boolean
   /** The latest time at which the broker's leaderships are known to have been current. */
   readonly confirmedAt?: Millis
+  /** The default is `survivor`. */
+  readonly authority?: Authority
   heartbeatSoon?(): void
 }
 
@@ -32,8 +34,7 @@ export interface LeadershipDeps {
   readonly clock: Clock
   readonly turns: Turns
   readonly session: BrokerSession | undefined
-  /** Undefined for a single broker, as is `health`. */
-  readonly authority?: Pick<AuthorityWatch, 'current'> | undefined
+  /** Undefined for a single broker. */
   readonly health?: { readonly isUntroubled: boolean } | undefined
   readonly askNode: AskNode | undefined
   readonly partitions: () => Iterable<Partition>
@@ -41,15 +42,7 @@ export interface LeadershipDeps {
   readonly onChange: () => void
 }
 
-/** For each follower of a partition, the send time of the last poll in which it confirmed `leaderEpoch`. */
-interface Confirmations {
-  readonly leaderEpoch: LeaderEpoch
-  readonly sentAt: Map<NodeId, Millis>
-}
-
 const pollIntervalMs: Millis = 250
-/** How long a leader without a session serves clients after a follower's last confirmation. */
-const confirmationMs: Millis = 1500
 /** The interval at which `confirm` repeats a poll, and notices that a follower has left the ISR. */
 const retryMs: Millis = 50
 const endOffsetTimeoutMs: Millis = 5000
@@ -74,21 +67,29 @@ export class LeadershipChecks implements ControllerContact<Partition> {
   }
 
   get #isSurvivor(): boolean {
-    return (this.#deps.authority?.current ?? 'survivor') === 'survivor'
+    return (this.#deps.session?.authority ?? 'survivor') === 'survivor'
   }
 
   mayBeReplaced(partition: Partition, need: Need = 'wait'): boolean {
-    if (!this.isLost) return false
+    // A doubtful broker holds new requests instead, and those in flight began before the doubt.
+    if (!this.isLost || this.#deps.session?.authority === 'doubtful') return false
     // A follower promises no particular end, and its consumers are redirected once they would wait.
     if (
       need === 'now' &&
       (partition.role !== 'leader' || this.#isSurvivor || this.#deps.session?.isSessionExpired !== true)
     )
       return false
-    const confirmations = this.#confirmations.get(partition)
-    const sentAt = confirmations?.leaderEpoch === partition.leaderEpoch ? confirmations.sentAt : undefined
-    const oldest = this.#deps.clock.monotonic() - confirmationMs
-    return this.#candidates(partition).some((id) => (sentAt?.get(id) ?? -Infinity) <= oldest)
+    return this.#deps.clock.monotonic() >= this.#confirmedUntil(partition)
+  }
+
+  /** The time until which the followers have confirmed all leaders on this broker. */
+  get followedUntil(): Millis {
+    let until = Infinity
+    for (const partition of this.#deps.partitions()) {
+      if (partition.role === 'leader') until = Math.min(until, this.#confirmedUntil(partition))
+      if (until === -Infinity) break
+    }
+    return until
   }
 
   /**
@@ -97,7 +98,7 @@ export class LeadershipChecks implements ControllerContact<Partition> {
    */
   get isFollowed(): boolean {
     const replicated = this.#led().filter((partition) => this.#candidates(partition).length > 0)
-    return replicated.length > 0 && !replicated.some((partition) => this.mayBeReplaced(partition))
+    return replicated.length > 0 && this.#deps.clock.monotonic() < this.followedUntil
   }
 
   /** Counts the local leaders that cannot have been replaced, and those that may have been. */
@@ -192,6 +193,10 @@ export class LeadershipChecks implements ControllerContact<Partition> {
   close(): void {
     this.#isClosed = true
     this.#timer?.cancel()
+  }
+
+  #confirmedUntil(partition: Partition): Millis {
+    return confirmedUntil(this.#confirmations.get(partition), partition.leaderEpoch, this.#candidates(partition))
   }
 
   #led(): readonly Partition[] {

@@ -111,7 +111,7 @@ export function markersWritten(op: Operation, request: MarkersWrittenRequest, to
     current?.producerId === producerId && current.producerEpoch === producerEpoch && current.lastUpdateMs === decidedMs
   op.reply(token, {})
   if (current === undefined || !isSame || !isPrepared(current)) return
-  // A new record would not count as inherited. Without one, the next coordinator repeats the markers, which is harmless.
+  // A new record would not count as inherited. Without one, the next coordinator merely repeats the markers.
   if (current.isInherited === true)
     replay(op.state.transactions, { transactionalId, value: completed(current, current.lastUpdateMs) })
   else op.apply(transactionalId, completed(current, op.now.wallMs))

@@ -6,6 +6,8 @@
  * (KIP-207), or LEADER_NOT_AVAILABLE before v5. Only the leader serves the request, except for debugging clients
  * (replica id -2). A partition that is listed twice gets a single INVALID_REQUEST.
  *
+ * Unlike in Kafka, a former leader asks its successor for the earliest or latest offset, if the client names no epoch.
+ *
  * v7: timestamp -3 finds the record with the highest timestamp (KIP-734).
  * v8: timestamp -4 finds the earliest local offset.
  * v9: timestamp -5 finds the latest tiered offset.
@@ -36,7 +38,7 @@ function readsRecords({ timestamp }: { readonly timestamp: number }): boolean {
   return timestamp !== specialTimestamps.earliest && timestamp !== specialTimestamps.latest
 }
 
-export function listOffsetsApi({ broker, quorum, turns }: Services): ApiHandler {
+export function listOffsetsApi({ broker, quorum, turns, lookUpAtSuccessor }: Services): ApiHandler {
   return defineApi({
     schema: listOffsets,
     async handle(request, context) {
@@ -65,7 +67,12 @@ export function listOffsetsApi({ broker, quorum, turns }: Services): ApiHandler 
             fromFollower,
             context.signal,
           )
-          return partitionResponse(partitionIndex, result, context.apiVersion)
+          const hasMoved = result.error === 'NOT_LEADER_OR_FOLLOWER' && currentLeaderEpoch === -1 && !fromFollower
+          const relayed =
+            hasMoved && !readsRecords(partition)
+              ? await lookUpAtSuccessor?.({ ...topicPartition, timestamp, isolation })
+              : undefined
+          return partitionResponse(partitionIndex, relayed ?? result, context.apiVersion)
         }
         return { partitions: [...repeated, ...others], respond }
       })

@@ -11,11 +11,13 @@
  * refresh their metadata for a long time. Brokers that were fenced for being unresponsive stay in the broker list for a
  * short time, without leading any partition (see `Services.hungBrokers`).
  *
+ * A broker that is cut off names no leader for its own partitions, and does not claim that a topic is missing.
+ *
  * v12: topics can be requested by id. v10 and v11 have the field, but get INVALID_REQUEST, as in Kafka.
  */
 import { topicNameProblem } from '../../../common/topic-names.ts'
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
-import { zeroUuid } from '../../../common/ids.ts'
+import { type NodeId, zeroUuid } from '../../../common/ids.ts'
 import { isInternalTopic } from '../../../config/internal-topics.ts'
 import type { MetadataImage, TopicImage } from '../../metadata/image.ts'
 import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
@@ -30,8 +32,7 @@ type Request = RequestOf<typeof metadata>
 type Response = ResponseInput<typeof metadata>
 type TopicResponse = Response['topics'][number]
 
-/** Up to this version, the response waits for created topics. */
-const lastVersionWithCreatedTopics = 6
+const lastVersionOfKafkajs = 6
 
 export function metadataApi(services: Services): ApiHandler {
   const { quorum, turns } = services
@@ -60,7 +61,7 @@ export function metadataApi(services: Services): ApiHandler {
       // Newer versions do not wait for the topic to be created. If creation fails, the client's retry triggers it
       // again.
       const creation = missing.length === 0 ? undefined : creations.create(missing)
-      const waits = creation !== undefined && context.apiVersion <= lastVersionWithCreatedTopics
+      const waits = creation !== undefined && context.apiVersion <= lastVersionOfKafkajs
       const creationErrors = waits ? await creation : undefined
       if (waits) await turns.next(metadata.name)
       const { image } = quorum
@@ -97,10 +98,11 @@ export function metadataApi(services: Services): ApiHandler {
 }
 
 /** Returns the missing topics to create, and the ones that the principal is not allowed to create. */
-function findMissingTopics({ config, quorum }: Services, request: Request, context: RequestContext) {
+function findMissingTopics({ config, quorum, isCutOff }: Services, request: Request, context: RequestContext) {
   const missing = new Set<string>()
   const denied = new Map<string, ErrorName>()
-  if (!config['auto.create.topics.enable'] || !request.allowAutoTopicCreation) return { missing: [], denied }
+  if (!config['auto.create.topics.enable'] || !request.allowAutoTopicCreation || isCutOff?.() === true)
+    return { missing: [], denied }
   for (const { topicId, name } of request.topics ?? []) {
     if (
       topicId !== zeroUuid ||
@@ -149,6 +151,19 @@ function topicFailure(name: string | null, topicId: string, error: ErrorName): T
   }
 }
 
+/** Removes the statements that would keep a client at a broker that is cut off, or make it give up. */
+function withoutClaims(topic: TopicResponse, nodeId: NodeId, { apiVersion }: RequestContext): TopicResponse {
+  const unavailable = errorCode('LEADER_NOT_AVAILABLE')
+  if (topic.errorCode === errorCode('UNKNOWN_TOPIC_OR_PARTITION') || topic.errorCode === errorCode('UNKNOWN_TOPIC_ID'))
+    return { ...topic, errorCode: unavailable }
+  // After an error in a partition, kafkajs also discards the list of brokers.
+  const leaderless = { leaderId: -1, errorCode: apiVersion <= lastVersionOfKafkajs ? 0 : unavailable }
+  const partitions = topic.partitions.map((partition) =>
+    partition.leaderId === nodeId ? { ...partition, ...leaderless } : partition,
+  )
+  return { ...topic, partitions }
+}
+
 function buildResponse(
   services: Services,
   request: Request,
@@ -168,7 +183,8 @@ function buildResponse(
     })),
     clusterId,
     controllerId: controllerOf(services),
-    topics,
+    topics:
+      services.isCutOff?.() === true ? topics.map((topic) => withoutClaims(topic, services.nodeId, context)) : topics,
     clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
       ? authorizedOperations(context, clusterResource)
       : operationsOmitted,

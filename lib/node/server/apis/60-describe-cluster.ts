@@ -13,7 +13,7 @@ import { controllerOf, endpointOf } from './shared/topics.ts'
 const brokers = 1
 const controllers = 2
 
-export function describeClusterApi({ quorum, nodeId, clusterId, isOutdated }: Services): ApiHandler {
+export function describeClusterApi({ quorum, nodeId, clusterId, isCutOff }: Services): ApiHandler {
   return defineApi({
     schema: describeCluster,
     handle(request, context) {
@@ -28,7 +28,7 @@ export function describeClusterApi({ quorum, nodeId, clusterId, isOutdated }: Se
       return {
         errorCode: 0,
         clusterId,
-        controllerId: controllerOf({ quorum, nodeId, isOutdated }),
+        controllerId: controllerOf({ quorum, nodeId, isCutOff }),
         brokers: shown.flatMap((broker) => {
           const endpoint = endpointOf(broker, context.listener)
           if (endpoint === undefined) return []

@@ -63,7 +63,7 @@ export function shareFetchApi(services: Services): ApiHandler {
         new LeaderHints(services),
         context.listener,
       )
-      if (services.isOutdated?.() === true && hasOnlyErrors(response))
+      if (services.isCutOff?.() === true && hasOnlyErrors(response))
         await delay(services.clock, Math.min(request.maxWaitMs, outdatedDelayMs))
       return response
     },

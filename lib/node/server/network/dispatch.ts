@@ -26,7 +26,7 @@ import type { ApiResponse, ApiHandler, Eventually, RequestContext } from '../han
 import { messageOf } from '../apis/shared/error-messages.ts'
 import type { RequestUsage, Throttling } from '../throttling/throttling.ts'
 import type { Steps } from '../../../common/steps.ts'
-import { isRequestWithin, type ScopeLimit, scopeFor } from './request-scope.ts'
+import { isRelayable, isRequestWithin, type ScopeLimit, scopeFor } from './request-scope.ts'
 
 /** The buffers of a response frame, no response, or an instruction to close the connection. */
 export type Reply = readonly Buffer[] | 'none' | 'close'
@@ -35,6 +35,8 @@ export type Reply = readonly Buffer[] | 'none' | 'close'
 export type ConnectionContext = Omit<RequestContext, 'apiVersion' | 'clientId' | 'authorizer' | 'usage'> & {
   /** The time at which the connection was opened, on the real monotonic clock. */
   readonly openedAt: Millis
+  /** True if another broker has the connection, and has relayed one request of it. */
+  readonly isRelayed?: true
   /** Throttles the connection: no request starts for this time. */
   pause(pauseMs: Millis): void
   /** Closes the connection once the requests in flight have their responses. */
@@ -53,6 +55,15 @@ export interface PendingRequest {
   handle(): Eventually<Reply>
   /** Builds an error response, without handling the request. */
   fail(error: ErrorName, message: string): Reply
+}
+
+/** Lets another broker respond to a request. */
+export type RelayRequest = (frame: Buffer, connection: ConnectionContext) => Promise<Reply>
+
+/** Holds requests while the broker does not know whether it still leads its partitions. */
+export interface RequestGate {
+  readonly holdsRequests: boolean
+  hold(resume: () => void): void
 }
 
 /** The part of a dispatcher that a connection uses. */
@@ -87,8 +98,11 @@ export class Dispatcher {
   readonly #loggedRejections = new Set<string>()
   /** Decides how every request is handled. It is set only while client faults are active. */
   filter: ((request: PendingRequest) => Eventually<Reply>) | undefined
-  /** Set while this broker is outdated. A request beyond the limit closes its connection. */
+  /** Set while this broker is cut off. A request beyond the limit closes its connection. */
   limit: ScopeLimit | undefined
+  /** Set while a peer responds in this broker's place to the requests that rely on the cluster's metadata. */
+  relay: RelayRequest | undefined
+  gate: RequestGate | undefined
 
   constructor(handlers: readonly ApiHandler[], { logger, turns, authorizer, throttling }: DispatcherDeps) {
     this.install(handlers)
@@ -131,8 +145,10 @@ export class Dispatcher {
       throw error
     }
     const { apiVersion, clientId } = header
-    const scope = this.limit && scopeFor(connection.openedAt, this.limit)
-    if (scope !== undefined && !isRequestWithin(scope, handler.schema.name, apiVersion, request)) return 'close'
+    if (this.limit !== undefined || this.relay !== undefined || connection.isRelayed === true) {
+      const redirected = this.#redirect(handler.schema.name, apiVersion, request, frame, connection)
+      if (redirected !== undefined) return redirected
+    }
     const usage =
       this.#throttling?.isActive === true ? this.#throttling.begin(connection.principal, clientId ?? '') : undefined
     const { principal, host, listener, remote, signal, memory, releaseWhenSent } = connection
@@ -169,6 +185,26 @@ export class Dispatcher {
       usage?.resume()
       return this.#handle(exchange)
     })
+  }
+
+  /** Returns the reply to a request that this broker must not handle, or else undefined. */
+  #redirect(
+    api: string,
+    version: number,
+    request: unknown,
+    frame: Buffer,
+    connection: ConnectionContext,
+  ): Eventually<Reply> | undefined {
+    const { limit, relay } = this
+    if (connection.isRelayed === true) return limit === undefined && isRelayable(api, request) ? undefined : 'close'
+    if (relay !== undefined && isRelayable(api, request)) return relay(frame, connection)
+    if (limit === undefined || isRequestWithin(scopeFor(connection.openedAt, limit), api, version, request))
+      return undefined
+    if (api !== 'Metadata') return 'close'
+    // kafkajs tries no other address once it has connected, so it needs the list of brokers. Other clients would keep
+    // asking this broker for as long as they are connected.
+    connection.end()
+    return undefined
   }
 
   #pending(exchange: Exchange): PendingRequest {

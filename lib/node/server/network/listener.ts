@@ -103,6 +103,7 @@ export class Listener {
     this.#connectionDeps = {
       ...this.#deps,
       dispatcher,
+      gate: dispatcher.gate,
       badFrames: new BadFrames(this.#deps),
       limits: this.#options.limits,
       closed: (connection) => this.#closed(connection),
@@ -112,20 +113,27 @@ export class Listener {
 
   /**
    * Closes the connections that wait for a request outside a scope. It also closes the idle connections whose latest
-   * request relied on the cluster's metadata, so that admin clients move before they need this broker again.
+   * request relied on the cluster's metadata, so that admin clients move before they need this broker again. `changes`
+   * says whether requests about the cluster's metadata can still get their responses, and therefore finish first.
    */
-  disconnectOutside(scope: Scope): void {
+  disconnectOutside(scope: Scope, changes: 'finish' | 'abandon'): void {
     for (const connection of this.#connections) {
       const { latestApi, idleSince } = connection
-      if (latestApi !== undefined && !isApiWithin(idleSince === undefined ? scope : 'partitions', latestApi))
-        connection.destroy()
+      if (latestApi === undefined || isApiWithin(idleSince === undefined ? scope : 'partitions', latestApi)) continue
+      if (changes === 'finish' && !isApiWithin('partitions', latestApi)) connection.end()
+      else connection.destroy()
     }
   }
 
-  /** Closes all connections immediately; no more responses are sent. */
+  /** Closes the port and all connections immediately. */
   cut(): void {
     this.#sweep?.cancel()
     this.#server.close()
+    this.disconnectAll()
+  }
+
+  /** Closes all connections immediately; no more responses are sent. */
+  disconnectAll(): void {
     for (const socket of this.#waiting) socket.destroy()
     for (const connection of [...this.#connections]) connection.destroy()
   }

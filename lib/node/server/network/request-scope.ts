@@ -1,7 +1,7 @@
 /**
- * Classifies requests by the state that they rely on. An outdated broker closes the connection of a request
- * that is outside its scope, because a disconnect is the only signal on which all clients try another broker in every
- * API. An API that is not listed here has the widest scope, so a new API is safe by default.
+ * Classifies requests by the state that they rely on. A broker without a lease relays the requests that rely on the
+ * cluster's metadata. If it is cut off, it closes their connections, because a disconnect is the only signal on which
+ * all clients try another broker in every API.
  */
 import type { Millis } from '../../../common/ids.ts'
 import type { RequestOf } from '../../../protocol/schema.ts'
@@ -13,7 +13,7 @@ const scopes = ['node', 'partitions', 'cluster'] as const
 /** The state that a request relies on: this node's own, the partitions that it leads, or the cluster's metadata. */
 export type Scope = (typeof scopes)[number]
 
-/** The scope that an outdated broker serves, and the time since which it has done so. */
+/** The scope that a broker that is cut off serves, and the time since which it has done so. */
 export interface ScopeLimit {
   readonly scope: Exclude<Scope, 'cluster'>
   readonly since: Millis
@@ -31,19 +31,23 @@ export function scopeFor(openedAt: Millis, { scope, since }: ScopeLimit): Scope 
 const ofNode = `ApiVersions SaslHandshake SaslAuthenticate DescribeCluster DescribeQuorum DescribeLogDirs ListGroups
   ListTransactions InjectFaults InterceptRequests DumpLog VerifyLog DescribeThrottledClients DescribeQuarantine
   RemoveQuarantine DescribeStalledReplicas DescribeStore DescribeTraffic DescribeHealth DescribeNode DescribeTrends
-  DescribeGroupActivity BackupCut`
+  DescribeGroupActivity BackupCut AlterReplicaLogDirs`
 
 /** The APIs of leaders and coordinators, for which `Partition.servingError` decides. */
 const ofPartitions = `Produce Fetch ListOffsets OffsetForLeaderEpoch DeleteRecords DescribeProducers BackupRead
   OffsetCommit OffsetFetch JoinGroup Heartbeat LeaveGroup SyncGroup DescribeGroups ConsumerGroupHeartbeat
   ConsumerGroupDescribe InitProducerId AddPartitionsToTxn AddOffsetsToTxn EndTxn TxnOffsetCommit ShareGroupHeartbeat
-  ShareFetch ShareAcknowledge`
+  ShareFetch ShareAcknowledge WriteTxnMarkers DescribeTransactions DeleteGroups OffsetDelete ShareGroupDescribe
+  InitializeShareGroupState ReadShareGroupState WriteShareGroupState DeleteShareGroupState ReadShareGroupStateSummary
+  DescribeShareGroupOffsets AlterShareGroupOffsets DeleteShareGroupOffsets RestoreRecords SchemaRegistry`
 
+/** All other APIs have the scope `cluster`. */
 const scopeByApi = new Map<string, Scope>([
   ...ofNode.split(/\s+/).map((name) => [name, 'node'] as const),
   ...ofPartitions.split(/\s+/).map((name) => [name, 'partitions'] as const),
 ])
 
+const configApis: readonly string[] = ['DescribeConfigs', 'AlterConfigs', 'IncrementalAlterConfigs']
 /** Kafka's resource types for the configs and the loggers of a broker. */
 const brokerResources: readonly number[] = [4, 8]
 
@@ -59,9 +63,20 @@ export function isRequestWithin(scope: Scope, api: string, version: number, requ
   if (api === 'ShareFetch' || api === 'ShareAcknowledge') return true
   // A client that knows only this broker needs the addresses of the others. In version 0, no topics means all topics.
   if (api === 'Metadata') return version > 0 && (request as RequestOf<typeof metadata>).topics?.length === 0
-  if (api !== 'DescribeConfigs') return false
-  const { resources } = request as RequestOf<typeof describeConfigs>
-  return resources.every(
-    ({ resourceType, resourceName }) => brokerResources.includes(resourceType) && resourceName !== '',
-  )
+  return api === 'DescribeConfigs' && resourcesOf(request).every(isOfOneBroker)
+}
+
+/** Whether any other broker could handle a request in place of the one that has received it. */
+export function isRelayable(api: string, request: unknown): boolean {
+  return !scopeByApi.has(api) && !(configApis.includes(api) && resourcesOf(request).some(isOfOneBroker))
+}
+
+type Resource = RequestOf<typeof describeConfigs>['resources'][number]
+
+function resourcesOf(request: unknown): readonly Resource[] {
+  return (request as RequestOf<typeof describeConfigs>).resources
+}
+
+function isOfOneBroker({ resourceType, resourceName }: Resource): boolean {
+  return brokerResources.includes(resourceType) && resourceName !== ''
 }

@@ -17,7 +17,6 @@ import type { Dispatcher } from '../../server/network/dispatch.ts'
 import { Listener, type ListenerOptions } from '../../server/network/listener.ts'
 import { credentialsIn } from '../../server/security/sasl/credentials.ts'
 import { UnauthenticatedConnections } from '../../server/network/unauthenticated-connections.ts'
-import type { Scope } from '../../server/network/request-scope.ts'
 import type { Throttling } from '../../server/throttling/throttling.ts'
 import { bindHost, bindProblem, clientListeners, endpointFor } from './addresses.ts'
 import { type ListenerSecurityDeps, loginOptions, tlsOptions } from '../security/listener-security.ts'
@@ -27,10 +26,13 @@ import type { NodeBudget } from '../budget.ts'
 export interface ClientListeners {
   /** The endpoints that are advertised to clients, in the order of `listeners`. */
   readonly endpoints: readonly Endpoint[]
+  /** The bound ports, which may differ from the advertised ones. */
+  readonly ports: readonly number[]
   /** Serves early and new connections, within the limits that the config and the metadata currently set. */
   serve(dispatcher: Dispatcher, nodeId: NodeId, quorum: NodeQuorum, throttling: Throttling): void
   /** See `Listener.disconnectOutside`. */
-  disconnectOutside(scope: Scope): void
+  readonly disconnectOutside: Listener['disconnectOutside']
+  disconnectAll(): void
   stop(graceMs: Millis): Promise<void>
   /** Closes the ports and all connections immediately. */
   cut(): void
@@ -46,13 +48,10 @@ export async function bindListeners(
   const unauthenticated = new UnauthenticatedConnections(
     config['samsa.login.max.connections'],
     config['samsa.login.timeout.ms'],
-    {
-      clock,
-      logger,
-    },
+    { clock, logger },
   )
   const addresses = listenersOf(config)
-  const listeners: { readonly listener: Listener; readonly name: string }[] = []
+  const listeners: { readonly listener: Listener; readonly name: string; readonly port: number }[] = []
   const endpoints: Endpoint[] = []
   let unsubscribe = (): void => undefined
   const cut = (): void => {
@@ -70,8 +69,9 @@ export async function bindListeners(
       logger,
     })
     try {
-      endpoints.push(endpointFor(address, await listener.bind(), addresses.advertised))
-      listeners.push({ listener, name: address.name })
+      const port = await listener.bind()
+      endpoints.push(endpointFor(address, port, addresses.advertised))
+      listeners.push({ listener, name: address.name, port })
     } catch (error) {
       cut()
       throw await bindProblem(address, error)
@@ -79,6 +79,7 @@ export async function bindListeners(
   }
   return {
     endpoints,
+    ports: listeners.map(({ port }) => port),
     serve: (dispatcher, nodeId, quorum, throttling) => {
       quotas.throttleBy((ip) => throttling.connectionPauseMs(ip))
       const findCredential = credentialsIn(() => quorum.image.security)
@@ -97,7 +98,8 @@ export async function bindListeners(
       unsubscribe = quorum.subscribe((_, image) => apply(image))
       apply(quorum.image)
     },
-    disconnectOutside: (scope) => listeners.forEach(({ listener }) => listener.disconnectOutside(scope)),
+    disconnectOutside: (...args) => listeners.forEach(({ listener }) => listener.disconnectOutside(...args)),
+    disconnectAll: () => listeners.forEach(({ listener }) => listener.disconnectAll()),
     stop: async (graceMs) => {
       unsubscribe()
       await Promise.all(listeners.map(({ listener }) => listener.stop(graceMs)))

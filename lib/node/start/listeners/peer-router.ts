@@ -2,6 +2,7 @@
 import { unreachable } from '../../../common/assert.ts'
 import type { NodeId } from '../../../common/ids.ts'
 import type { Payload, PeerHandlers, PeerIdentity, PeerService, StreamLink } from '../../rpc/types.ts'
+import type { RelayedRequests } from '../relay/relayed-requests.ts'
 
 /** A listener for connections to other nodes. `disconnected` is also called after each failed attempt to connect. */
 export interface ConnectionListener {
@@ -17,12 +18,13 @@ export interface ReplicaHandlers extends ConnectionListener {
 
 /** Handles the requests about transactions, share groups, leadership and repairs from other brokers. */
 export type CoordinatorHandlers = Readonly<
-  Record<'transaction' | 'share' | 'leadership' | 'repair', (payload: Payload) => Promise<Payload>>
+  Record<'transaction' | 'share' | 'leadership' | 'repair', (payload: Payload, from: NodeId) => Promise<Payload>>
 >
 
 /** Passes requests from other nodes to the quorum, or to the broker once it has started. */
 export class PeerRouter implements PeerHandlers {
   streamFrame: PeerHandlers['streamFrame']
+  readonly relayed: RelayedRequests
   readonly #quorum: PeerHandlers
   readonly #ownReport: () => Promise<Uint8Array>
   readonly #listeners: ConnectionListener[] = []
@@ -31,7 +33,8 @@ export class PeerRouter implements PeerHandlers {
   #coordinators: CoordinatorHandlers | undefined
 
   /** `ownReport` returns this node's part of a debug bundle. */
-  constructor(quorum: PeerHandlers, ownReport: () => Promise<Uint8Array>) {
+  constructor(quorum: PeerHandlers, ownReport: () => Promise<Uint8Array>, relayed: RelayedRequests) {
+    this.relayed = relayed
     this.#quorum = quorum
     this.#ownReport = ownReport
   }
@@ -71,7 +74,12 @@ export class PeerRouter implements PeerHandlers {
       case 'share':
       case 'leadership':
       case 'repair':
-        return this.#coordinators?.[service](payload) ?? Promise.reject(new Error('no broker is running on this node'))
+        return (
+          this.#coordinators?.[service](payload, from.nodeId) ??
+          Promise.reject(new Error('no broker is running on this node'))
+        )
+      case 'relay':
+        return this.relayed.handle(payload)
       case 'diagnostics':
         return this.#ownReport().then((report) => ({ header: new Uint8Array(), attachments: [report] }))
       default:

@@ -4,7 +4,7 @@
  */
 import { delay } from '../../../io/delay.ts'
 import { ApiError, isRetriable } from '../../../common/errors.ts'
-import type { BrokerEpoch, DirectoryId, Millis, NodeId, Offset, Uuid } from '../../../common/ids.ts'
+import type { BrokerEpoch, DirectoryId, Millis, NodeId, Uuid } from '../../../common/ids.ts'
 import type { Clock, Logger, Timer } from '../../../common/deps.ts'
 import { markReached } from '../../../common/mark.ts'
 import type { Verdicts } from '../../controller/broker-verdicts.ts'
@@ -16,7 +16,7 @@ import { type LogStore, StorageError, type Store } from '../../../../storage/typ
 import type { DirectoryCheck } from '../disk/directory-check.ts'
 import { returnedPartitions } from '../disk/returned-partitions.ts'
 import { duplicateNode, StartError, stoppedEarly } from '../types.ts'
-import { Lease } from './lease.ts'
+import type { LeaseWatch } from './lease-watch.ts'
 
 /** The broker's registration data and timeouts. */
 export interface RegistrationOptions {
@@ -32,7 +32,8 @@ export interface RegistrationOptions {
 
 /** Dependencies of a broker registration. */
 export interface RegistrationDeps {
-  readonly quorum: Quorum & { readonly appliedEndOffset: Offset }
+  readonly quorum: Quorum
+  readonly lease: LeaseWatch
   readonly store: Pick<Store, 'keptLogs' | 'lossReported'> & {
     readonly logs: Pick<LogStore, 'state' | 'onFull' | 'partitions'>
   }
@@ -42,15 +43,6 @@ export interface RegistrationDeps {
   readonly directoryCheck: Pick<DirectoryCheck, 'isOutdated' | 'registered' | 'isOwnRun'>
   readonly clock: Clock
   readonly logger: Logger
-}
-
-/** A listener for the state of the session. */
-export interface ContactListener {
-  contactChanged(isLost: boolean): void
-  /** Called when `isHeartbeatOverdue` becomes true. */
-  heartbeatOverdue(): void
-  /** Called with the end of the committed metadata after each heartbeat. */
-  controllerResponded(endOffset: Offset): void
 }
 
 type Heartbeat = ControllerResponses['brokerHeartbeat']
@@ -75,30 +67,15 @@ export class BrokerRegistration {
   /** Whether the next heartbeat must not wait for its interval. */
   #hasNews = false
   #controller: NodeId | undefined
-  /** The latest known controller, which stays set during an election. */
-  #lastController: NodeId | undefined
-  #failoverAt: Millis = -Infinity
-  /** Whether this node's own controller sent the latest renewal, and has stayed active since. */
-  #isSelfRenewed = false
-  /** This node's own controller cannot renew the lease with an earlier heartbeat. */
-  #selfRenewsFrom: Millis = -Infinity
   #stopping = false
-  #listener: ContactListener | undefined
-  #isContactLost = false
-  readonly #lease: Lease
   /** The error of the last heartbeat, so that a repeated error is logged only once. */
   #lastError: string | undefined
 
   constructor(options: RegistrationOptions, deps: RegistrationDeps) {
     this.#options = options
     this.#deps = deps
-    this.#controller = this.#lastController = deps.quorum.leader
-    this.#lease = new Lease(options, {
-      clock: deps.clock,
-      appliedEndOffset: () => deps.quorum.appliedEndOffset,
-      onChange: (isExpired) => this.#setContactLost(isExpired || this.#reportedFull || this.#isDiskFull),
-      onOverdue: () => this.#listener?.heartbeatOverdue(),
-    })
+    this.#controller = deps.quorum.leader
+    deps.lease.controllerChanged(this.#controller)
   }
 
   /** The broker epoch, or -1 before `register` has completed. */
@@ -106,32 +83,8 @@ export class BrokerRegistration {
     return this.#epoch
   }
 
-  /**
-   * Sets the listener for losing and regaining contact with the active controller. Contact is lost when the lease
-   * expires, and while the disk is full or stalled, because the metadata log cannot be written.
-   */
-  onControllerContact(listener: ContactListener): void {
-    this.#listener = listener
-  }
-
-  /** See `Lease.confirmedAt`. */
-  get confirmedAt(): Millis {
-    return this.#lease.confirmedAt
-  }
-
-  /** Whether the lease has expired, so that other brokers may lead this broker's partitions by now. */
-  get isSessionExpired(): boolean {
-    return this.#deps.clock.monotonic() >= this.#lease.endsAt
-  }
-
-  /** Whether half of the session has passed without a successful heartbeat. */
-  get isHeartbeatOverdue(): boolean {
-    return !this.#stopping && this.#deps.clock.monotonic() >= this.#lease.endsAt - this.#options.sessionTimeoutMs / 2
-  }
-
-  /** Whether another node has just been replaced as the controller, which explains a late heartbeat. */
-  get isFailingOver(): boolean {
-    return this.#deps.clock.monotonic() - this.#failoverAt < this.#options.sessionTimeoutMs / 2
+  get lease(): LeaseWatch {
+    return this.#deps.lease
   }
 
   /** Registers the broker, which starts out fenced. Throws StartError if the registration is rejected or times out. */
@@ -215,22 +168,15 @@ export class BrokerRegistration {
   /** Reports the active controller. A new controller waits only half a session for the first heartbeat. */
   controllerSeen(controller: NodeId | undefined): void {
     if (controller === this.#controller || this.#stopping) return
-    const { nodeId, sessionTimeoutMs } = this.#options
-    // A controller that is cut off keeps renewing its own lease until it resigns, while its successor is being elected.
-    if (this.#controller === nodeId && this.#lease.endsAt < Infinity) this.#lease.shorten(sessionTimeoutMs / 4)
     this.#controller = controller
-    this.#isSelfRenewed = false
-    if (controller === undefined) return
-    if (this.#lastController !== controller && this.#lastController !== nodeId)
-      this.#failoverAt = this.#deps.clock.monotonic()
-    this.#lastController = controller
-    queueMicrotask(() => this.heartbeatSoon())
+    this.#deps.lease.controllerChanged(controller)
+    if (controller !== undefined) queueMicrotask(() => this.heartbeatSoon())
   }
 
   stop(): void {
     this.#stopping = true
     this.#heartbeatTimer?.cancel()
-    this.#lease.close()
+    this.#deps.lease.close()
   }
 
   /** Ends the heartbeats and asks the controller to move this broker's leaderships; waits for at most `limitMs`. */
@@ -254,7 +200,9 @@ export class BrokerRegistration {
 
   #scheduleHeartbeat(): void {
     if (this.#stopping) return
-    const delayMs = this.#reportedFull === this.#isDiskFull && !this.#hasNews ? this.#options.heartbeatMs : retryMs
+    const isUrgent =
+      this.#hasNews || this.#reportedFull !== this.#isDiskFull || this.#deps.lease.authority === 'doubtful'
+    const delayMs = isUrgent ? retryMs : this.#options.heartbeatMs
     this.#heartbeatTimer = this.#deps.clock.after(delayMs, () => this.#sendHeartbeat())
   }
 
@@ -293,14 +241,14 @@ export class BrokerRegistration {
     intent: 'stay' | 'shut down' | 'fence and shut down',
     timeoutMs: Millis,
   ): Promise<Heartbeat | undefined> {
-    const { quorum, clock, logger } = this.#deps
+    const { quorum, lease, clock, logger } = this.#deps
     const brokerId = this.#options.nodeId
     const isDiskFull = this.#isDiskFull
     const sentAt = clock.monotonic()
     const verdicts = this.#deps.verdicts?.()
     this.#hasNews = false
     // The controller moves the leaderships as soon as it gets this report.
-    if (isDiskFull) this.#setContactLost(true)
+    if (isDiskFull) lease.diskReported('unwritable')
     try {
       const response = await quorum.request(
         {
@@ -319,7 +267,8 @@ export class BrokerRegistration {
       // The next heartbeat notifies a slow broker of a handover.
       this.#hasNews ||= verdicts?.own === 'slow' && !this.#reportedSlow
       this.#reportedSlow = verdicts?.own === 'slow'
-      if (!response.isFenced && !this.#stopping) this.#renewLease(sentAt, response)
+      lease.responded(sentAt, response)
+      if (!isDiskFull && !this.#isDiskFull) lease.diskReported('writable')
       if (this.#lastError !== undefined)
         logger.info({ brokerId, isFenced: response.isFenced }, 'heartbeats are succeeding again')
       this.#lastError = undefined
@@ -335,38 +284,6 @@ export class BrokerRegistration {
       this.#lastError = error.error
       return undefined
     }
-  }
-
-  #renewLease(sentAt: Millis, { handoverEndOffset = 0, leaseEndOffset = 0, committedEndOffset = 0 }: Heartbeat): void {
-    const { quorum, clock } = this.#deps
-    const isOwn = this.#controller === this.#options.nodeId
-    // A controller that returns from a pause responds to its own broker before it has learned of its successor.
-    if (this.#isSelfRenewed && this.isSessionExpired)
-      this.#selfRenewsFrom = clock.monotonic() + this.#options.sessionTimeoutMs / 4
-    this.#isSelfRenewed = isOwn && sentAt >= this.#selfRenewsFrom
-    if (isOwn && !this.#isSelfRenewed) return
-    // This node's own controller is no witness that a quorum exists.
-    if (!isOwn) this.#listener?.controllerResponded(committedEndOffset)
-    if (quorum.image.endOffset < handoverEndOffset) this.#lease.shorten(0)
-    // Other changes need only make progress, or an overloaded cluster would lose all its leases. A slow broker must
-    // catch up completely, because its clients are better served elsewhere.
-    const progress = Math.min(committedEndOffset, this.#reportedSlow ? Infinity : quorum.appliedEndOffset + 1)
-    this.#lease.renew({ sentAt, endOffset: Math.max(handoverEndOffset, leaseEndOffset, progress) })
-  }
-
-  #setContactLost(isLost: boolean): void {
-    if (this.#isContactLost === isLost) return
-    this.#isContactLost = isLost
-    const { logger } = this.#deps
-    const brokerId = this.#options.nodeId
-    if (isLost) markReached('a broker loses contact with the controller')
-    if (isLost)
-      logger.warn(
-        { brokerId },
-        'lost contact with the controller: serving only the partitions that cannot have another leader',
-      )
-    else logger.info({ brokerId }, 'regained contact with the controller')
-    this.#listener?.contactChanged(isLost)
   }
 }
 

@@ -1,6 +1,6 @@
-/** Sends the clients of a broker elsewhere once the cluster has moved on without it. */
+/** Sends the clients of a broker elsewhere once it is cut off from its cluster. */
 import type { Logger } from '../../../common/deps.ts'
-import type { Authority } from '../../broker/leadership/authority.ts'
+import type { Authority } from '../../lease/authority.ts'
 import type { Scope } from '../../server/network/request-scope.ts'
 
 /** Dependencies of `ClientRedirects`. */
@@ -18,7 +18,7 @@ export interface RedirectDeps {
 export class ClientRedirects {
   readonly #deps: RedirectDeps
   #scope: Scope = 'cluster'
-  /** Whether the clients of replaced leaders have been disconnected since this broker became outdated. */
+  /** Whether the clients of replaced leaders have been disconnected since this broker was cut off. */
   #hasDisconnected = false
 
   constructor(deps: RedirectDeps) {
@@ -28,7 +28,7 @@ export class ClientRedirects {
   update(authority: Authority): void {
     const { logger, countLeaders, serve, disconnectOutside } = this.#deps
     const before = this.#scope
-    if (authority !== 'outdated') {
+    if (authority !== 'cutOff') {
       if (before === 'cluster') return
       logger.info({ authority }, 'serving all requests again')
       this.#hasDisconnected = false

@@ -43,6 +43,7 @@ interface BarrierDeps {
   readonly clock: Clock
   readonly turns: Turns
   readonly logger: Logger
+  readonly isCutOff?: (() => boolean) | undefined
 }
 
 /** Sends one request to the controller at a time, on behalf of all clients that are waiting. */
@@ -72,11 +73,11 @@ export class MetadataBarrier {
 
   /**
    * Resolves once the changes that were committed before the call are replayed. Returns undefined if there is no active
-   * controller, if this node is the active controller, or while the barrier is bypassed.
+   * controller, if this node is the active controller or is cut off, or while the barrier is bypassed.
    */
   catchUp(): Promise<void> | undefined {
     const { leader } = this.#deps.quorum
-    if (leader === undefined || leader === this.#nodeId) return undefined
+    if (leader === undefined || leader === this.#nodeId || this.#deps.isCutOff?.() === true) return undefined
     const isBypassed = this.#deps.clock.monotonic() < this.#bypassUntil
     if (this.#running === undefined) {
       const attempt = this.#start()

@@ -8,6 +8,7 @@ import { entryCodec } from '../../../../lib/node/quorum/record-codec.ts'
 import { helloCodec, refusalCodec, rejectionCodec } from '../../../../lib/node/rpc/handshake.ts'
 import { introductionCodec } from '../../../../lib/node/rpc/introduction.ts'
 import * as repair from '../../../../lib/node/broker/repair/repair-queries.ts'
+import * as relay from '../../../../lib/node/start/relay/relay-codec.ts'
 
 /** A node has one codec for each kind of request. They differ only in their response, so one message describes all. */
 function controllerOutcome() {
@@ -53,6 +54,11 @@ export const protoFiles = [
   file('leadership', 'The polls with which a leader confirms that its followers still follow it.', {
     Request: leadership.requestCodec,
     Response: leadership.responseCodec,
+  }),
+  file('relay', 'The requests that a broker relays to a peer.', {
+    Request: relay.requestCodec,
+    Response: relay.responseCodec,
+    OffsetResponse: relay.offsetCodec,
   }),
   file('repair', 'The questions to partition leaders after a quorum recovery.', {
     Request: repair.requestCodec,

@@ -8,6 +8,8 @@ import { ApiError } from '../../../../lib/common/errors.ts'
 import type { ControllerRequest } from '../../../../lib/node/controller/requests.ts'
 import { emptyImage } from '../../../../lib/node/metadata/image.ts'
 import { BrokerRegistration } from '../../../../lib/node/start/membership/broker-registration.ts'
+import { leaseTimes } from '../../../../lib/node/lease/times.ts'
+import { LeaseWatch } from '../../../../lib/node/start/membership/lease-watch.ts'
 import { silentLogger } from '../../../../lib/node/start/process/logger.ts'
 import type { Quorum } from '../../../../lib/node/quorum/types.ts'
 import { StorageError, type StoreState } from '../../../../storage/types.ts'
@@ -64,7 +66,15 @@ function testBroker() {
   const disk = { isStalled: false }
   const isDiskStalled = (): boolean => disk.isStalled
   const directoryCheck = { isOutdated: () => false, registered: () => undefined }
+  const lease = new LeaseWatch(leaseTimes(options.sessionTimeoutMs, options.heartbeatMs), {
+    nodeId: 1,
+    clock,
+    logger: silentLogger,
+    pausedMs: () => 0,
+    observe: () => ({ received: 0, applied: 0, peers: [], mayHaveQuorum: true, disk: 'good' }),
+  })
   const broker = new BrokerRegistration(options, {
+    lease,
     quorum,
     store,
     isDiskStalled,
@@ -72,11 +82,11 @@ function testBroker() {
     clock,
     logger: silentLogger,
   })
-  broker.onControllerContact({
-    contactChanged: (isLost) => contactLost.push(isLost),
+  lease.leaders = {
+    contactChanged: (isLost) => isLost === contactLost.at(-1) || contactLost.push(isLost),
     heartbeatOverdue: () => undefined,
-    controllerResponded: () => undefined,
-  })
+    followedUntil: -Infinity,
+  }
   const advance = async (ms: number): Promise<void> => {
     for (let i = 0; i < ms; i += 50) {
       clock.advance(50)
@@ -167,16 +177,16 @@ t.test(
 
 t.test('session expiry is detected from the clock, before the timer fires', async (t) => {
   const { broker, controller, clock, contactLost, advance, start } = testBroker()
-  t.equal(broker.isSessionExpired, false, 'no session yet')
+  t.equal(broker.lease.isSessionExpired, false, 'no session yet')
   await start()
   controller.answers = false
   await advance(600)
-  t.equal(broker.isSessionExpired, false)
+  t.equal(broker.lease.isSessionExpired, false)
   clock.suspend(10_000)
-  t.strictSame([contactLost, broker.isSessionExpired], [[], true])
+  t.strictSame([contactLost, broker.lease.isSessionExpired], [[], true])
   controller.answers = true
   await advance(4000)
-  t.equal(broker.isSessionExpired, false)
+  t.equal(broker.lease.isSessionExpired, false)
   broker.stop()
 })
 
@@ -243,9 +253,34 @@ t.test('after a pause, only the controller of another node renews the lease imme
     await start()
     clock.advance(5000)
     await advance(700)
-    t.equal(broker.isSessionExpired, controllerId === 1)
+    t.equal(broker.lease.isSessionExpired, controllerId === 1)
     await advance(1000)
-    t.equal(broker.isSessionExpired, false)
+    t.equal(broker.lease.isSessionExpired, false)
+    broker.stop()
+  }
+})
+
+t.test('requests are held until the lease or the followers confirm the leaders, for at most one session', async (t) => {
+  const endings = {
+    renewal: ({ controller }) => (controller.isFenced = false),
+    followers: ({ broker }) => (broker.lease.leaders.followedUntil = Infinity),
+    'full disk': ({ setDisk }) => setDisk('full'),
+    shutdown: ({ broker }) => broker.stop(),
+    timeout: ({ advance }) => advance(2000),
+  }
+  for (const [name, end] of Object.entries(endings)) {
+    const stage = testBroker()
+    const { broker, controller, advance, start } = stage
+    await start()
+    controller.isFenced = true
+    await advance(3100)
+    let isResumed = false
+    broker.lease.hold(() => (isResumed = true))
+    await advance(1000)
+    t.strictSame({ holds: broker.lease.holdsRequests, isResumed }, { holds: true, isResumed: false })
+    await end(stage)
+    await advance(200)
+    t.strictSame({ holds: broker.lease.holdsRequests, isResumed }, { holds: false, isResumed: true }, name)
     broker.stop()
   }
 })

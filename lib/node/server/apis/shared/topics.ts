@@ -83,15 +83,15 @@ export function isOffline(image: MetadataImage, brokerId: number): boolean {
 /**
  * Returns the controller id that is reported to clients. This is the node itself, because every node forwards requests
  * to the active controller. If clients knew the real controller, they would keep using it after a crash until their
- * next metadata refresh, which librdkafka delays. If this node is fenced or outdated, the result is the first other
+ * next metadata refresh, which librdkafka delays. If this node is fenced or cut off, the result is the first other
  * unfenced broker, or -1. Kafka returns a random broker.
  */
 export function controllerOf({
   quorum: { image },
   nodeId,
-  isOutdated,
-}: Pick<Services, 'quorum' | 'nodeId' | 'isOutdated'>): number {
-  if (image.brokers.get(nodeId)?.fenced === false && isOutdated?.() !== true) return nodeId
+  isCutOff,
+}: Pick<Services, 'quorum' | 'nodeId' | 'isCutOff'>): number {
+  if (image.brokers.get(nodeId)?.fenced === false && isCutOff?.() !== true) return nodeId
   const live = [...image.brokers.values()].flatMap(({ brokerId, fenced }) =>
     fenced || brokerId === nodeId ? [] : brokerId,
   )

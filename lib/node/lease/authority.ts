@@ -1,0 +1,148 @@
+/**
+ * Decides what a broker does without a lease. Doubt delays a request, and only proof or the end of the doubt fails it.
+ * If the cluster has moved on, clients must go elsewhere, but if there is no quorum, they have nowhere better to go.
+ */
+import type { Millis, NodeId, Offset } from '../../common/ids.ts'
+import type { Grant } from './grants.ts'
+import type { Lease } from './lease.ts'
+import type { LeaseTimes } from './times.ts'
+
+/** A broker's right to respond from its own state. */
+export type Authority =
+  | 'leased' // The controller has recently confirmed this broker's leaderships.
+  | 'doubtful' // The lease has just expired, and nothing shows that a leader was replaced. No request fails.
+  | 'survivor' // No reachable node has a controller, so no node is known to have newer metadata.
+  | 'unconfirmed' // A leader serves only while its followers confirm it.
+  | 'cutOff' // As `unconfirmed`, but no peer can respond in this broker's place, so clients are disconnected.
+
+/** A peer's response to a ping. */
+export interface Testimony {
+  /** The end of the peer's metadata, if its own heartbeats succeed. */
+  readonly leasedEndOffset?: Offset | undefined
+  /**
+   * The end of the last change that took a leadership from the asking broker. Releases that cannot relay requests do
+   * not send it.
+   */
+  readonly replacedEndOffset?: Offset | undefined
+}
+
+/** The facts that a broker observes by itself. */
+export interface Surroundings {
+  /** See `MetadataProgress.received`. */
+  readonly received: Offset
+  /** The connected brokers. A dead process disconnects immediately, and a silent one after a timeout. */
+  readonly peers: readonly NodeId[]
+  /** False if so many voters are disconnected that no controller can be elected. */
+  readonly mayHaveQuorum: boolean
+  /** A broker reports an unwritable disk to the controller, which then moves its leaderships. */
+  readonly disk: 'good' | 'slow' | 'unwritable'
+}
+
+interface Witness {
+  readonly validUntil: Millis
+  readonly mayHaveLease: boolean
+  readonly canRelay: boolean
+  readonly replacedEnd: Offset
+}
+
+/** The evidence of one broker. The time for which the broker itself was paused counts for none of its waits. */
+export class Evidence {
+  readonly #times: LeaseTimes
+  readonly #lease: Pick<Lease, 'endsAt' | 'overdueAt'>
+  readonly #witnesses = new Map<NodeId | 'controller', Witness>()
+  #surroundings: Surroundings = { received: 0, peers: [], mayHaveQuorum: true, disk: 'good' }
+  /** The last time at which a node responded, or at which there was no peer to ask. */
+  #heardAt: Millis = Infinity
+  /** The first observation of an overdue heartbeat, or Infinity. */
+  #askingSince: Millis = Infinity
+  /** The first observation of the expired lease, or Infinity. */
+  #expiredSince: Millis = Infinity
+  /** The oldest report of metadata that a peer with a lease has, and this broker has not received. */
+  #missing: { readonly endOffset: Offset; since: Millis } | undefined
+
+  constructor(times: LeaseTimes, lease: Pick<Lease, 'endsAt' | 'overdueAt'>) {
+    this.#times = times
+    this.#lease = lease
+  }
+
+  /** Updates the facts. It must be called when the lease changes, and regularly while a heartbeat is overdue. */
+  observe(surroundings: Surroundings, now: Millis): void {
+    this.#surroundings = surroundings
+    this.#askingSince = now < this.#lease.overdueAt ? Infinity : Math.min(this.#askingSince, now)
+    this.#expiredSince = now < this.#lease.endsAt ? Infinity : Math.min(this.#expiredSince, now)
+    this.#heardAt = surroundings.peers.length === 0 ? now : Math.min(this.#heardAt, now)
+    if ((this.#missing?.endOffset ?? 0) <= surroundings.received) this.#missing = undefined
+    for (const [id, { validUntil }] of this.#witnesses) if (validUntil <= now) this.#witnesses.delete(id)
+  }
+
+  /** Records that this process has not run for `pauseMs` since the last event. */
+  paused(pauseMs: Millis): void {
+    this.#heardAt += pauseMs
+    this.#askingSince += pauseMs
+    this.#expiredSince += pauseMs
+    if (this.#missing !== undefined) this.#missing.since += pauseMs
+  }
+
+  /** Records any response of another node. Even a rejection proves that the node is reachable. */
+  heard(now: Millis): void {
+    this.#heardAt = now
+  }
+
+  /** Records the response of another node's controller to a heartbeat. */
+  controllerResponded({ handoverEndOffset: replacedEnd = 0 }: Grant, now: Millis): void {
+    this.#witnessed('controller', { mayHaveLease: true, canRelay: false, replacedEnd }, now)
+  }
+
+  /** Records the response to a ping that was sent at `sentAt`. */
+  peerResponded(id: NodeId, sentAt: Millis, { leasedEndOffset, replacedEndOffset }: Testimony, now: Millis): void {
+    const isPrompt = now - sentAt <= this.#times.promptMs
+    const hasLease = leasedEndOffset !== undefined
+    if (hasLease && leasedEndOffset > this.#surroundings.received)
+      this.#missing ??= { endOffset: leasedEndOffset, since: now }
+    const witness = {
+      // While a late response was on its way, its sender may have got a lease from a new controller.
+      mayHaveLease: hasLease || !isPrompt,
+      canRelay: hasLease && isPrompt && replacedEndOffset !== undefined,
+      replacedEnd: replacedEndOffset ?? leasedEndOffset ?? 0,
+    }
+    this.#witnessed(id, witness, now)
+  }
+
+  /** Whether the heartbeat has been overdue for so long that all healthy peers have responded. */
+  hasWaited(now: Millis): boolean {
+    return now - this.#askingSince >= this.#times.promptMs
+  }
+
+  /** Returns a peer that can respond in this broker's place, if the lease has expired. */
+  relay(now: Millis): NodeId | undefined {
+    if (now < this.#lease.endsAt) return undefined
+    return this.#surroundings.peers.find((id) => {
+      const witness = this.#witnesses.get(id)
+      return witness !== undefined && witness.canRelay && now < witness.validUntil
+    })
+  }
+
+  authority(now: Millis): Authority {
+    if (now < this.#lease.endsAt) return 'leased'
+    const { received, peers, mayHaveQuorum, disk } = this.#surroundings
+    const { silenceMs, catchUpMs, doubtMs } = this.#times
+    const witnesses = [...this.#witnesses.values()].filter(({ validUntil }) => now < validUntil)
+    const mayHaveController = witnesses.some(({ mayHaveLease }) => mayHaveLease)
+    const hasWaited = this.hasWaited(now)
+    if (hasWaited && peers.length > 0 && now - this.#heardAt >= silenceMs) return 'cutOff'
+    // A relay cannot help a connection on which an earlier request waits for the disk.
+    if (mayHaveController && peers.length > 0 && disk !== 'good') return 'cutOff'
+    const isBehind = mayHaveController && now - (this.#missing?.since ?? now) >= catchUpMs
+    if (hasWaited && isBehind && this.relay(now) === undefined) return 'cutOff'
+    if (witnesses.some(({ replacedEnd }) => replacedEnd > received)) return 'unconfirmed'
+    const mayRenew = disk !== 'unwritable' && (mayHaveQuorum || !hasWaited)
+    if (mayRenew && now - this.#expiredSince < doubtMs) return 'doubtful'
+    const isUninformed = mayHaveQuorum && witnesses.length === 0 && peers.length > 0
+    return mayHaveController || isUninformed ? 'unconfirmed' : 'survivor'
+  }
+
+  #witnessed(id: NodeId | 'controller', witness: Omit<Witness, 'validUntil'>, now: Millis): void {
+    this.heard(now)
+    this.#witnesses.set(id, { ...witness, validUntil: now + this.#times.evidenceMs })
+  }
+}

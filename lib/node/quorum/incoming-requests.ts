@@ -1,0 +1,71 @@
+/** Passes the requests of other nodes to this node's controller. */
+import { sameReplica } from '../../../raft/replica.ts'
+import type { Millis } from '../../common/ids.ts'
+import type { ControllerRequest } from '../controller/requests.ts'
+import type { Payload, PeerIdentity } from '../rpc/types.ts'
+import type { ActiveController } from './active-controller.ts'
+import { isAllowed } from './allowed-requests.ts'
+import { decodeRequest, encodeOutcome, refused, type RequestOutcome } from './controller-codec.ts'
+import { lacksCommitted } from './fork-proof.ts'
+import { RepeatedRequests } from './repeated-requests.ts'
+import type { MetadataReplica } from './replica-types.ts'
+
+/**
+ * A node with a new directory may replace the voter with the same id only after that voter has not fetched for this
+ * long. Connection state cannot be used for this check, because both nodes have the same id.
+ */
+const deadVoterMs: Millis = 2000
+
+interface IncomingDeps {
+  readonly replica: MetadataReplica
+  readonly controller: ActiveController
+}
+
+/** The handler of the `controller` service. */
+export class IncomingRequests {
+  readonly #deps: IncomingDeps
+  readonly #repeated = new RepeatedRequests()
+
+  constructor(deps: IncomingDeps) {
+    this.#deps = deps
+  }
+
+  /** Handles a request from another node, which believes that this node is the active controller. */
+  async handle(from: PeerIdentity, { header }: Payload): Promise<Payload> {
+    const { request, timeoutMs, number, history } = decodeRequest(header)
+    // A controller that lacks the sender's committed entries has been replaced, or its log has forked from the
+    // sender's.
+    if (history !== undefined && lacksCommitted(this.#deps.replica.lineage.stored, history))
+      return { header: encodeOutcome(request?.kind, { kind: 'notActive' }), attachments: [] }
+    const outcome: RequestOutcome =
+      request === undefined
+        ? unknownKind
+        : (this.#rejection(from, request) ??
+          (await this.#repeated.once(from, number, () => this.#deps.controller.request(request, timeoutMs))))
+    return { header: encodeOutcome(request?.kind, outcome), attachments: [] }
+  }
+
+  /** Returns a rejection if the peer is not allowed to send this request. */
+  #rejection(from: PeerIdentity, request: ControllerRequest): RequestOutcome | undefined {
+    if (!isAllowed(from, request)) return notOwnBroker
+    if (request.kind !== 'removeVoter' || from.nodeId !== request.id || from.directoryId === request.directoryId)
+      return undefined
+    // The requesting node has lost its data directory and wants to remove the voter entry of that directory. Allow this
+    // only if the old voter has stopped fetching.
+    const { replica } = this.#deps
+    const voter = replica.status().replicas.find(({ key }) => sameReplica(key, request))
+    return voter === undefined || replica.silentMs(voter) >= deadVoterMs
+      ? undefined
+      : refused(
+          'DUPLICATE_VOTER',
+          `node ${request.id} is running and is a voter with directory id ${request.directoryId}: two nodes must not have the same node.id`,
+        )
+  }
+}
+
+const unknownKind = refused(
+  'UNSUPPORTED_VERSION',
+  'the active controller runs an earlier release that does not support this request',
+)
+
+const notOwnBroker = refused('INVALID_REQUEST', 'a node must not send requests for another broker')
