@@ -26,6 +26,8 @@ export class Lease {
   endsAt: Millis = Infinity
   /** Invariant: the broker has applied every loss of a leadership that its controller had decided by this time. */
   confirmedAt: Millis = -Infinity
+  /** Whether this node's own controller has sent the confirmation. */
+  isSelfConfirmed = false
   readonly #times: LeaseTimes
   /** The renewals that wait for metadata, oldest first. */
   #waiting: readonly Renewal[] = []
@@ -88,6 +90,7 @@ export class Lease {
   #renew(sentAt: Millis): void {
     assert(sentAt >= this.confirmedAt, 'heartbeats are sent one at a time')
     this.confirmedAt = sentAt
+    this.isSelfConfirmed = this.#isController
     this.endsAt = sentAt + this.#times.leaseMs
   }
 

@@ -50,7 +50,7 @@ function hasSlowDisk({ view }: BrokerContext): boolean {
   return view.parts.health?.report.own.disk.standing === 'slow'
 }
 
-/** Returns a function that tells another broker what this one knows about its lease. */
+/** Returns a function that builds this broker's response to a peer whose heartbeat is overdue. */
 export function testimonies(context: BrokerContext, lease: LeaseWatch): (asking: NodeId) => Testimony {
   const replacedEnds = new Map<NodeId, Offset>()
   onLeadersReplaced(context, (replaced, endOffset) => replaced.forEach((id) => replacedEnds.set(id, endOffset)))
@@ -89,7 +89,7 @@ export function relayLookups(context: BrokerContext, broker: NodeBroker): Offset
 
 type PeerHandler = (payload: Payload) => Promise<Payload>
 
-/** Holds the requests of other brokers to leaders and coordinators, as a connection holds those of a client. */
+/** Holds the requests of other brokers to leaders and coordinators, as a connection holds a client's requests. */
 export function behindGate(lease: LeaseWatch, handle: PeerHandler): PeerHandler {
   return (payload) => {
     if (!lease.holdsRequests) return handle(payload)

@@ -29,6 +29,8 @@ const calls = {
       // In one call, kafkajs 2.2 would drop the record of a partition that moves to a broker that has responded.
       for (const partition of [0, 1, 2]) await transaction.send({ topic, messages: [{ partition, value }] })
     } catch (error) {
+      // An abort would succeed without a request, although the producer is unusable.
+      if (['INVALID_PRODUCER_EPOCH', 'INVALID_PRODUCER_ID_MAPPING'].includes(error.type)) throw error
       await transaction.abort()
       return `aborted ${error.message}`
     }

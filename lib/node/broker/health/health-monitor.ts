@@ -142,6 +142,13 @@ export class HealthMonitor {
     return this.ownStanding === 'good' && [...this.#peers.keys()].every(isGood)
   }
 
+  /** Whether this broker has live peers, and all of them are late. They may then have elected another controller. */
+  get hasOnlyBadLinks(): boolean {
+    const { brokers } = this.#deps.image()
+    const live = [...this.#peers].filter(([id]) => brokers.get(id)?.fenced === false)
+    return live.length > 0 && !live.some(([, { lateness }]) => lateness.isOnTime(this.#deps.clock.monotonic()))
+  }
+
   get isOwnRecovered(): boolean {
     return this.isRecovered(this.#options.nodeId)
   }

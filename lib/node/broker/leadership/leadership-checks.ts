@@ -22,6 +22,8 @@ export interface BrokerSession {
   readonly isHeartbeatOverdue?: boolean
   /** The latest time at which the broker's leaderships are known to have been current. */
   readonly confirmedAt?: Millis
+  /** Whether this node's own controller has made that confirmation. */
+  readonly isSelfConfirmed?: boolean
   /** The default is `survivor`. */
   readonly authority?: Authority
   heartbeatSoon?(): void
@@ -35,7 +37,7 @@ export interface LeadershipDeps {
   readonly turns: Turns
   readonly session: BrokerSession | undefined
   /** Undefined for a single broker. */
-  readonly health?: { readonly isUntroubled: boolean } | undefined
+  readonly health?: Readonly<Record<'isUntroubled' | 'hasOnlyBadLinks', boolean>> | undefined
   readonly askNode: AskNode | undefined
   readonly partitions: () => Iterable<Partition>
   /** Called when leaders may have lost or regained the ability to serve clients. */
@@ -147,8 +149,12 @@ export class LeadershipChecks implements ControllerContact<Partition> {
     if (this.#isSurvivor || (!this.isLost && health?.isUntroubled !== false)) return undefined
     const askedAt = clock.monotonic()
     session?.heartbeatSoon?.()
+    // A controller whose links are all slow learns of its successor too late to vouch for its own broker.
+    const hasHeartbeat = (): boolean =>
+      (session?.confirmedAt ?? -Infinity) >= askedAt &&
+      !(session?.isSelfConfirmed === true && health?.hasOnlyBadLinks === true)
     return this.#confirm(partition, partition.leaderEpoch, endOffsetTimeoutMs, 'now', () =>
-      this.#isSurvivor || (session?.confirmedAt ?? -Infinity) >= askedAt ? [] : this.#candidates(partition),
+      this.#isSurvivor || hasHeartbeat() ? [] : this.#candidates(partition),
     )
   }
 

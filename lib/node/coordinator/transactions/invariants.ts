@@ -14,7 +14,7 @@ export function assertTransition(before: Transaction | undefined, after: Transac
     return assert(!isUnfinished, 'a transactional id must not be removed before its transaction is complete')
   }
   if (before.isInherited === true)
-    assert(after.producerId !== before.producerId, 'a producer id from before a loss must not be used again')
+    assert(after.producerId !== before.producerId, 'a producer id from before a loss must not be reused')
   if (after.producerId === before.producerId)
     assert(after.producerEpoch >= before.producerEpoch, 'the epoch of a producer must not decrease')
   if (isPrepared(before))

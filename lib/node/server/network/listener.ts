@@ -114,7 +114,7 @@ export class Listener {
   /**
    * Closes the connections that wait for a request outside a scope. It also closes the idle connections whose latest
    * request relied on the cluster's metadata, so that admin clients move before they need this broker again. `changes`
-   * says whether requests about the cluster's metadata can still get their responses, and therefore finish first.
+   * specifies whether requests about the cluster's metadata can still get their responses, and therefore finish first.
    */
   disconnectOutside(scope: Scope, changes: 'finish' | 'abandon'): void {
     for (const connection of this.#connections) {

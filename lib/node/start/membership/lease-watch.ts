@@ -59,6 +59,10 @@ export class LeaseWatch implements BrokerSession {
     return this.#lease.confirmedAt
   }
 
+  get isSelfConfirmed(): boolean {
+    return this.#lease.isSelfConfirmed
+  }
+
   get isSessionExpired(): boolean {
     return this.#deps.clock.monotonic() >= this.#lease.endsAt
   }

@@ -208,6 +208,7 @@ function polling(epochOf, session, { isr = [1, 2], added = [], elr = [], others 
     clock,
     turns: new Turns(clock),
     session,
+    health: session?.health,
     askNode,
     partitions,
     onChange,
@@ -274,6 +275,24 @@ t.test('a broker counts as followed only if all its partitions are, even one who
     deepStrictEqual(checks.mayBeReplaced(opening), isr.includes(3))
     deepStrictEqual(checks.isFollowed, !isr.includes(3))
   })
+})
+
+t.test("a heartbeat confirms an end offset, unless it is from the broker's own, isolated controller", async (t) => {
+  await checkCombinations(
+    t,
+    { isSelfConfirmed: booleans, hasOnlyBadLinks: booleans },
+    async ({ isSelfConfirmed, hasOnlyBadLinks }) => {
+      const health = { isUntroubled: false, hasOnlyBadLinks }
+      const { checks, partition, clock } = polling(() => 4, {
+        authority: 'leased',
+        confirmedAt: 0,
+        isSelfConfirmed,
+        health,
+      })
+      const { value } = await clock.timed(checks.confirmEnd(partition))
+      deepStrictEqual(value, isSelfConfirmed && hasOnlyBadLinks ? 'REQUEST_TIMED_OUT' : 'NONE')
+    },
+  )
 })
 
 t.test('a closed broker does not start polling', async (t) => {
