@@ -1,5 +1,5 @@
 /**
- * Echoes on a plaintext port, a TLS port and a port without a watchdog. The command "block" reads from a FIFO, which
+ * Echoes on a plaintext port and a TLS port. The command "block" reads from a FIFO, which
  * blocks as a stalled disk does, "pause" stops the process inside a call, and "compute" stays busy inside a call.
  */
 import { readFileSync } from 'node:fs'
@@ -14,12 +14,12 @@ const stallMs = 200
 const pem = readFileSync(keystore)
 const echo = (socket) => socket.on('error', () => undefined).pipe(socket)
 const ports = await Promise.all(
-  [createServer(echo), tls.createServer({ key: pem, cert: pem }, echo), createServer(echo)].map(
+  [createServer(echo), tls.createServer({ key: pem, cert: pem }, echo)].map(
     (server) => new Promise((resolve) => server.listen(0, '127.0.0.1', () => resolve(server.address().port))),
   ),
 )
 startWatchdog(
-  { ports: ports.slice(0, 2), backlog: 511, stallMs },
+  { backlog: 511, stallMs },
   { onResumed: () => console.log('resumed'), onError: (error) => console.log(error) },
 )
 console.log(JSON.stringify(ports))

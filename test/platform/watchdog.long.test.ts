@@ -32,7 +32,7 @@ t.test('only a blocked call disconnects clients, and the process then serves new
   const keystore = await (await Authority.create(folder)).sign('/CN=node', 'node')
   const child = await startChild(process.execPath, ['dist-test/platform/watchdog.fixture.js', fifo, keystore])
   t.teardown(() => child.process.kill('SIGKILL'))
-  const [plain, secure, unwatched] = JSON.parse((await once(child.process.stdout, 'data')).join())
+  const [plain, secure] = JSON.parse((await once(child.process.stdout, 'data')).join())
   const open = (port) =>
     port === secure ? tls.connect(port, '127.0.0.1', { rejectUnauthorized: false }) : connect(port, '127.0.0.1')
   /** Runs a command, and returns the output of the fixture. */
@@ -43,7 +43,6 @@ t.test('only a blocked call disconnects clients, and the process then serves new
     await until(`${command} ends`, () => child.stdout().slice(from).endsWith('ended\n'))
     return child.stdout().slice(from)
   }
-  const peer = open(unwatched)
   for (const count of [3000, 2]) {
     const clients = []
     while (clients.length < count) {
@@ -59,7 +58,7 @@ t.test('only a blocked call disconnects clients, and the process then serves new
     const children = () => execFileSync('ps', ['-e', '-o', 'ppid='], { encoding: 'utf8' }).split('\n').map(Number)
     await until('the helper process has exited', () => !children().includes(child.pid))
   }
-  const clients = [peer, open(plain), open(secure)]
+  const clients = [open(plain), open(secure)]
   t.equal(await during('compute'), 'compute ended\n')
   const output = await during('pause', async () => {
     await until('the process is stopped', () => readFileSync(`/proc/${child.pid}/stat`, 'utf8').includes(') T '))
@@ -67,7 +66,7 @@ t.test('only a blocked call disconnects clients, and the process then serves new
     child.process.kill('SIGCONT')
   })
   t.equal(output, 'pause ended\n')
-  t.strictSame(await Promise.all(clients.map(echoes)), [true, true, true])
+  t.strictSame(await Promise.all(clients.map(echoes)), [true, true])
 })
 
 t.test('a broker has a watchdog only if another broker uses another file system', { skip }, async (t) => {

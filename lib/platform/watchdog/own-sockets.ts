@@ -9,16 +9,20 @@ export interface OwnSocket {
 
 const listenState = '0A'
 
-/** Returns the sockets with these local ports, in the order of their descriptors. */
-export function socketsOnPorts(ports: readonly number[]): readonly OwnSocket[] {
+/** The descriptor after the standard streams. */
+export const firstFreeDescriptor = 3
+
+/** Returns the sockets in the order of their descriptors. The standard streams are omitted. */
+export function ownSockets(): readonly OwnSocket[] {
   const states = new Map<string, string | undefined>()
   for (const table of ['/proc/self/net/tcp', '/proc/self/net/tcp6'].filter((path) => existsSync(path)))
     for (const line of readFileSync(table, 'latin1').split('\n')) {
-      const { 1: local = '', 3: state, 9: inode = '' } = line.trim().split(/ +/)
-      if (ports.includes(Number.parseInt(local.slice(-4), 16))) states.set(`socket:[${inode}]`, state)
+      const { 3: state, 9: inode = '' } = line.trim().split(/ +/)
+      states.set(`socket:[${inode}]`, state)
     }
   return readdirSync('/proc/self/fd')
     .map(Number)
+    .filter((descriptor) => descriptor >= firstFreeDescriptor)
     .sort((a, b) => a - b)
     .flatMap((descriptor) => {
       const state = states.get(targetOf(descriptor))

@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs'
 import { createServer, Socket } from 'node:net'
 import { isMainThread, parentPort, workerData } from 'node:worker_threads'
 import { callStates } from './blocking-calls.ts'
-import { socketsOnPorts } from './own-sockets.ts'
+import { firstFreeDescriptor, ownSockets } from './own-sockets.ts'
 import type { WatchdogOptions } from './watchdog.ts'
 
 interface ThreadData extends WatchdogOptions {
@@ -24,7 +24,6 @@ interface Loan {
 
 /** A stall is counted in checks instead of time, so a pause of the whole process counts as one check. */
 const checksPerStall = 8
-const firstLentDescriptor = 3
 
 const ignore = (): void => undefined
 const report = (error: unknown): void => parentPort?.postMessage(error)
@@ -51,9 +50,9 @@ function isEventLoopBlocked(): boolean {
   return /^[DS]/.test(stat.slice(stat.lastIndexOf(')') + 2))
 }
 
-function lendSockets({ ports, backlog, command: [runtime, program] }: ThreadData): ChildProcess | undefined {
+function lendSockets({ backlog, command: [runtime, program] }: ThreadData): ChildProcess | undefined {
   try {
-    const sockets = socketsOnPorts(ports)
+    const sockets = ownSockets()
     const listeners = sockets.flatMap(({ isListener }, index) => (isListener ? index : []))
     const loan: Loan = { count: sockets.length, listeners, backlog }
     return spawn(runtime, [program, JSON.stringify(loan)], {
@@ -70,7 +69,7 @@ function lendSockets({ ports, backlog, command: [runtime, program] }: ThreadData
 function disconnect({ count, listeners, backlog }: Loan): void {
   process.stdin.on('close', () => process.exit()).resume()
   for (let index = 0; index < count; index++) {
-    const fd = firstLentDescriptor + index
+    const fd = firstFreeDescriptor + index
     if (listeners.includes(index))
       createServer((socket) => socket.on('error', ignore).resetAndDestroy())
         .on('error', ignore)

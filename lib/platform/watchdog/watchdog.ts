@@ -1,6 +1,6 @@
 /**
- * Disconnects the clients of a process whose event loop is stuck in a call to the disk. Killing the process would not
- * help, because the blocked thread keeps all sockets open. The watchdog needs Linux's /proc.
+ * Closes the TCP connections of a process whose event loop is stuck in a call to the disk, so that clients and peers
+ * treat it as crashed. Killing the process would not help, because the blocked thread keeps all sockets open.
  */
 import { stat } from 'node:fs/promises'
 import { Worker } from 'node:worker_threads'
@@ -9,10 +9,9 @@ import { findInstalledFile } from '../installation.ts'
 import { isLinux } from '../system.ts'
 import { watchBlockingCalls } from './blocking-calls.ts'
 
-/** The sockets that the watchdog closes, and its patience. */
+/** Options of the watchdog. */
 export interface WatchdogOptions {
-  /** The local ports of the listeners. */
-  readonly ports: readonly number[]
+  /** The backlog that the listeners have after a stall. */
   readonly backlog: number
   readonly stallMs: number
 }

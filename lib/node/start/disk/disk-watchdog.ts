@@ -38,7 +38,7 @@ function start({ config, listeners, logger, shutdown }: BrokerContext): void {
     listeners.disconnectAll()
   }
   try {
-    const options = { ports: listeners.ports, backlog: config['socket.listen.backlog.size'], stallMs }
+    const options = { backlog: config['socket.listen.backlog.size'], stallMs }
     shutdown.push(startWatchdog(options, { onResumed, onError }))
     logger.info({ stallMs }, 'the disk watchdog has started')
   } catch (error) {

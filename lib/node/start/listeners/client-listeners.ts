@@ -26,8 +26,6 @@ import type { NodeBudget } from '../budget.ts'
 export interface ClientListeners {
   /** The endpoints that are advertised to clients, in the order of `listeners`. */
   readonly endpoints: readonly Endpoint[]
-  /** The bound ports, which may differ from the advertised ones. */
-  readonly ports: readonly number[]
   /** Serves early and new connections, within the limits that the config and the metadata currently set. */
   serve(dispatcher: Dispatcher, nodeId: NodeId, quorum: NodeQuorum, throttling: Throttling): void
   /** See `Listener.disconnectOutside`. */
@@ -51,7 +49,7 @@ export async function bindListeners(
     { clock, logger },
   )
   const addresses = listenersOf(config)
-  const listeners: { readonly listener: Listener; readonly name: string; readonly port: number }[] = []
+  const listeners: { readonly listener: Listener; readonly name: string }[] = []
   const endpoints: Endpoint[] = []
   let unsubscribe = (): void => undefined
   const cut = (): void => {
@@ -69,9 +67,8 @@ export async function bindListeners(
       logger,
     })
     try {
-      const port = await listener.bind()
-      endpoints.push(endpointFor(address, port, addresses.advertised))
-      listeners.push({ listener, name: address.name, port })
+      endpoints.push(endpointFor(address, await listener.bind(), addresses.advertised))
+      listeners.push({ listener, name: address.name })
     } catch (error) {
       cut()
       throw await bindProblem(address, error)
@@ -79,7 +76,6 @@ export async function bindListeners(
   }
   return {
     endpoints,
-    ports: listeners.map(({ port }) => port),
     serve: (dispatcher, nodeId, quorum, throttling) => {
       quotas.throttleBy((ip) => throttling.connectionPauseMs(ip))
       const findCredential = credentialsIn(() => quorum.image.security)
