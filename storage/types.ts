@@ -35,7 +35,7 @@ export interface ReadLimits {
 }
 
 /**
- * Consecutive record batches as stored. The first may begin below the requested offset. The reader may `release` each
+ * Consecutive record batches as stored. The first may begin below the requested offset. The reader must `release` each
  * batch to the buffer pool (lib/common/buffer-pool.ts).
  */
 export interface LogSlice {
@@ -170,7 +170,7 @@ export interface PartitionLog {
    * change. Resolves with true when the replacement survives a power loss: a crash leaves all old or all new batches.
    * Resolves with false, with nothing changed, if the range was truncated, deleted or reset in the meantime, or if a
    * bound is inside a batch. A log runs one replacement at a time, and each replacement should be only a few MB. The
-   * store owns the buffers from now on.
+   * buffers must stay valid until the promise settles.
    */
   replace(from: Offset, to: Offset, batches: readonly Buffer[]): Promise<boolean>
   /**

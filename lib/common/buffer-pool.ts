@@ -3,8 +3,8 @@
  * new pages and increase garbage collection.
  *
  * A view of a pooled buffer is valid for as long as its holder has a reference. Code that keeps a view after the call
- * that passed it must `retain` it. Releasing is optional: a buffer that is never released is garbage collected and
- * not reused. All functions accept other buffers too, and ignore them.
+ * that passed it must `retain` it. Every reference has one owner, which must `release` it, or `forfeit` the buffer if
+ * it cannot know when the last use ends. All functions accept other buffers too, and ignore them.
  */
 import { assert } from './assert.ts'
 import { smallestPooledBytes } from './sizes.ts'
@@ -16,13 +16,24 @@ interface Block {
   readonly memory: Buffer
   /** The pool holds free blocks weakly, so that an idle node returns their memory. */
   readonly weak: WeakRef<Buffer>
+  /** Infinity once the buffer is forfeited. */
   references: number
+  onReturn: (() => void) | undefined
 }
 
 const blocks = new WeakMap<ArrayBufferLike, Block>()
 /** Free blocks by size. The most recently freed one is last, and is the most likely to be in the CPU's cache. */
 const free = new Map<number, WeakRef<Buffer>[]>()
 let poisons = false
+let observeLoan: LoanObserver | undefined
+
+/** Called when a buffer leaves the pool. The returned function is called when the buffer is free or forfeited. */
+export type LoanObserver = (bytes: number) => (() => void) | undefined
+
+/** Sets the observer with which tests find buffers that never come back. */
+export function observeLoans(observer: LoanObserver | undefined): void {
+  observeLoan = observer
+}
 
 /** Makes the pool overwrite released buffers, so that a test fails as soon as one is used too late. */
 export function poisonReleasedBuffers(): void {
@@ -64,7 +75,9 @@ export function takeBuffer(bytes: number): Buffer {
   const step = 1 << (29 - Math.clz32(bytes))
   const size = Math.ceil(bytes / step) * step
   const block = takeFree(size) ?? newBlock(size)
+  assert(block.references === 0, 'a free buffer has no references')
   block.references = 1
+  block.onReturn = observeLoan?.(bytes)
   return viewOf(block.memory, 0, bytes)
 }
 
@@ -79,7 +92,7 @@ function takeFree(size: number): Block | undefined {
 
 function newBlock(size: number): Block {
   const memory = Buffer.allocUnsafeSlow(size)
-  const block = { memory, weak: new WeakRef(memory), references: 0 }
+  const block = { memory, weak: new WeakRef(memory), references: 0, onReturn: undefined }
   blocks.set(memory.buffer, block)
   return block
 }
@@ -98,11 +111,62 @@ export function release(bytes: Uint8Array): void {
   if (block === undefined) return
   assert(block.references > 0, 'a buffer must not be released more often than it was retained')
   if (--block.references > 0) return
+  endLoan(block)
   const { memory, weak } = block
   if (poisons) memory.fill(0xdb)
   const list = free.get(memory.length)
   if (list === undefined) free.set(memory.length, [weak])
   else list.push(weak)
+}
+
+function endLoan(block: Block): void {
+  block.onReturn?.()
+  block.onReturn = undefined
+}
+
+/** The result of a read, with one reference for each buffer. A batch that is missing on disk is undefined. */
+type Buffers = readonly (Uint8Array | undefined)[]
+
+/** Releases each buffer. */
+export function releaseAll(buffers: Buffers): void {
+  for (const bytes of buffers) if (bytes !== undefined) release(bytes)
+}
+
+/** Leaves a buffer to the garbage collector, so that all its views stay valid. The pool must allocate a replacement. */
+export function forfeit(bytes: Uint8Array): void {
+  const block = blocks.get(bytes.buffer)
+  if (block === undefined) return
+  assert(block.references > 0, 'a released buffer must not be forfeited')
+  block.references = Infinity
+  endLoan(block)
+}
+
+/** Exchanges a reference for a copy, which needs no owner. */
+export function unpooled(bytes: Buffer): Buffer {
+  if (!isPooled(bytes)) return bytes
+  const copy = Buffer.from(bytes)
+  release(bytes)
+  return copy
+}
+
+/** Takes a buffer, and returns the part that `read` has filled. If `read` fails, the buffer returns to the pool. */
+export async function readInto(bytes: number, read: (memory: Buffer) => number | Promise<number>): Promise<Buffer> {
+  const memory = takeBuffer(bytes)
+  try {
+    return viewOf(memory, 0, await read(memory))
+  } catch (error) {
+    release(memory)
+    throw error
+  }
+}
+
+/** Like `Promise.all`, but if one read fails, the results of the other reads are released. */
+export function joinReads<T extends Buffers>(reads: readonly Promise<T>[]): Promise<T[]> {
+  const joined = Promise.all(reads)
+  joined.catch(() => {
+    for (const read of reads) void read.then(releaseAll, () => undefined)
+  })
+  return joined
 }
 
 /** Whether `bytes` is a view of a pooled buffer. */

@@ -2,7 +2,7 @@
  * Splits a byte stream into frames, each prefixed with an int32 length. Both client and inter-node connections use this
  * framing. After a BadFrameError, the rest of the stream cannot be read.
  */
-import { heldBytesOf, release, retain, takeBuffer, viewOf } from './buffer-pool.ts'
+import { heldBytesOf, release, releaseAll, retain, takeBuffer, viewOf } from './buffer-pool.ts'
 import { readBufferBytes } from './sizes.ts'
 
 /** A frame whose length or content is invalid. */
@@ -82,7 +82,7 @@ export class FrameSplitter {
   /**
    * `maxBytes` is the largest accepted frame, excluding its length prefix. A frame that fits in one chunk is returned
    * as a view, unless the chunk is from `nextBuffer`. Other frames get a separate buffer, which may be pooled. The
-   * receiver of a frame may `release` it.
+   * receiver owns each frame.
    *
    * If `mayPreallocate` returns false, an incomplete frame gets only twice the size that has arrived.
    */
@@ -136,9 +136,10 @@ export class FrameSplitter {
     return this.#lengthBytes + this.#filled
   }
 
-  /** Releases the incomplete frame. The socket must be closed, because it may be reading into that frame. */
+  /** Releases the incomplete frame and the block. The socket must be closed, because it may be reading into them. */
   close(): void {
-    if (this.#partial !== undefined) release(this.#partial)
+    releaseAll([this.#partial, this.#block])
+    this.#block = undefined
     this.#partial = undefined
     this.heldBytes = 0
     this.#inPlace = undefined

@@ -5,6 +5,7 @@
  *   reservation is too large (as in KIP-72). An express queue takes turns with the normal one.
  * - While the pool is full, a client that holds memory must transfer data, or it is evicted.
  */
+import { assert, AssertionError } from '../common/assert.ts'
 import type { Clock, Timer } from '../common/deps.ts'
 import type { Millis } from '../common/ids.ts'
 import { Task } from './pass.ts'
@@ -39,6 +40,7 @@ export class MemoryAccount {
 /** The accounts of one share. */
 export class MemoryPool {
   readonly limitBytes: number
+  /** The sum of all accounts. Invariant: 0 once all connections are closed. */
   usedBytes = 0
   evictions = 0
   readonly #clock: Clock
@@ -69,6 +71,7 @@ export class MemoryPool {
   /** Sets the memory that an account holds. */
   set(account: MemoryAccount, bytes: number): void {
     if (bytes === account.bytes) return
+    if (!(bytes >= 0)) throw new AssertionError('an account must not release more memory than it holds')
     this.usedBytes += bytes - account.bytes
     account.bytes = bytes
     if (bytes > 0) this.#holding.add(account)
@@ -82,6 +85,7 @@ export class MemoryPool {
 
   /** Queues an account while the pool has no room. In its turn, `reserve` must call `set`, and must not throw. */
   wait(account: MemoryAccount, reserve: () => void, queue: 'normal' | 'express' = 'normal'): void {
+    assert(!this.hasRoom, 'an account must not wait while there is room, because nothing would wake it')
     this.#queues[queue].set(account, reserve)
   }
 

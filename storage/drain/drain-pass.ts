@@ -153,6 +153,8 @@ export class DrainPass {
       if (failure.kind !== 'full' && !isTemporary) throw failure
       this.#skip(failure)
       return false
+    } finally {
+      await copy.stopReading()
     }
   }
 

@@ -2,7 +2,7 @@
  * Carries out one `CopyPlan`. Batches are copied without verification, so a corrupt batch stays corrupt, and is
  * reported when it is read. Appends, deletions and compaction continue during the copy.
  */
-import { release } from '../../lib/common/buffer-pool.ts'
+import { releaseAll } from '../../lib/common/buffer-pool.ts'
 import type { Offset } from '../../lib/common/ids.ts'
 import { ignorable } from '../deferred.ts'
 import { type Address, addressOf, type IndexPage } from '../index/index-page.ts'
@@ -88,7 +88,7 @@ export class FileCopy {
       return Buffer.alloc(location.size)
     })
     await this.#folder.write(this.file, joinAdjacent(parts), this.startBytes + before, false)
-    for (const part of parts) release(part)
+    releaseAll(batches)
     this.#readNext()
     return this.#copiedBytes - before
   }
@@ -124,6 +124,13 @@ export class FileCopy {
     const { source } = state
     if (state.index.version !== indexVersion) return source
     return { ...source, page: (summary) => pages.get(summary.firstOffset) ?? source.page(summary) }
+  }
+
+  /** Releases the batches that were read but not written. */
+  async stopReading(): Promise<void> {
+    const { reading } = this
+    this.reading = undefined
+    await reading?.then(releaseAll, () => undefined)
   }
 
   /** Removes what was written. The file gets no more appends, because a failed write can corrupt its last page. */

@@ -2,7 +2,7 @@
  * A range of the journal that is read from the disk at most once, in chunks, and then stays in memory. The drain
  * collects the batches of all logs from it, so its reads do not depend on the order in which the logs were written.
  */
-import { release, retain, takeBuffer, viewOf } from '../../lib/common/buffer-pool.ts'
+import { joinReads, release, retain, takeBuffer, viewOf } from '../../lib/common/buffer-pool.ts'
 import { Semaphore } from '../../lib/io/concurrency.ts'
 import { storageError } from '../leveldb/database.ts'
 import { isCorruption } from '../types.ts'
@@ -47,9 +47,9 @@ export class JournalWindow {
     const { from, to } = this.#range
     const isInside = ({ position }: BatchLocation): boolean => position >= from && position < to
     const outside = locations.filter((location) => !isInside(location))
-    const [inside, others] = await Promise.all([
+    const [inside = [], others = []] = await joinReads([
       this.#readInside(locations.filter(isInside)),
-      outside.length === 0 ? [] : this.#journal.read(outside),
+      outside.length === 0 ? Promise.resolve([]) : this.#journal.read(outside),
     ])
     let [nextInside, nextOther] = [0, 0]
     return locations.map((location) => (isInside(location) ? inside[nextInside++] : others[nextOther++]))

@@ -1,5 +1,5 @@
 /** Reads batches by their location in the journal, and combines adjacent batches into one read. */
-import { release, retain, takeBuffer, viewOf } from '../../lib/common/buffer-pool.ts'
+import { forfeit, release, retain, takeBuffer, viewOf } from '../../lib/common/buffer-pool.ts'
 import type { LeaderEpoch, Offset } from '../../lib/common/ids.ts'
 import { storageError } from '../leveldb/database.ts'
 import type { LogNumber } from '../leveldb/keys.ts'
@@ -94,7 +94,7 @@ export class BatchReads {
 
   /**
    * See `Journal.read`. The returned batches are contiguous in memory, so they can be sent as one buffer. The caller
-   * may `release` each batch to the buffer pool.
+   * must `release` each batch to the buffer pool.
    */
   read(locations: readonly BatchLocation[]): Promise<readonly (Buffer | undefined)[]> {
     return new Promise((resolve, reject) => {
@@ -172,7 +172,11 @@ async function readRun({ info, from, parts, requests }: Run): Promise<void> {
     count = await info.file.read(parts, fileHeaderBytes + from - info.first)
   } catch (error) {
     if (isCorruption(error) && requests.length > 1) return readSeparately(info, requests)
-    for (const { read } of requests) read.reject(storageError(error, `reading ${info.name}`))
+    for (const { read } of requests) {
+      // Other runs may still be reading into the buffer.
+      forfeit(read.memory)
+      read.reject(storageError(error, `reading ${info.name}`))
+    }
     return
   }
   const end = Math.min(from + count, info.end)

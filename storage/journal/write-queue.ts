@@ -3,7 +3,7 @@
  * during a write, are stored with a single write. While several partitions receive small batches, all passes of one
  * turn of the event loop share a write, and thereby also the pushes and acknowledgements that follow it.
  */
-import { release, retain } from '../../lib/common/buffer-pool.ts'
+import { forfeit, release, retain } from '../../lib/common/buffer-pool.ts'
 import type { LeaderEpoch, Offset } from '../../lib/common/ids.ts'
 import { Debounced } from '../../lib/io/debounced.ts'
 import { isPassRunning, runInPass, Task } from '../../lib/io/pass.ts'
@@ -142,6 +142,7 @@ export class WriteQueue {
 
   /** Queues a batch that is part of the log only once a replace marker lists it. */
   stageBatch(number: LogNumber, { base, epoch, bytes }: NewBatch): Position {
+    retain(bytes)
     return this.#add({ kind: entryKind.staged, log: number, offset: base, epoch, value: bytes })
   }
 
@@ -295,8 +296,7 @@ export class WriteQueue {
     group.written?.resolve()
     this.#afterWrite(group.entries)
     for (const done of group.callbacks) done(undefined)
-    for (const { kind, value } of group.entries) if (kind === entryKind.batch) release(value)
-    if (group.direct !== undefined) for (const { batches } of group.direct) for (const batch of batches) release(batch)
+    forEachBatch(group, release)
   }
 
   #failed(error: unknown): void {
@@ -310,11 +310,19 @@ export class WriteQueue {
   }
 }
 
+/** Visits the buffers that a group has retained. */
+function forEachBatch({ entries, direct }: Group, visit: (batch: Buffer) => void): void {
+  for (const { kind, value } of entries) if (kind === entryKind.batch || kind === entryKind.staged) visit(value)
+  if (direct !== undefined) for (const { batches } of direct) for (const batch of batches) visit(batch)
+}
+
 /**
- * Reports a failure asynchronously, when the logs have been rolled back. The batches are never released, because a
+ * Reports a failure asynchronously, when the logs have been rolled back. The batches are forfeited, because a
  * write may still be reading them.
  */
-function reject({ written, callbacks }: Group, error: StorageError): void {
+function reject(group: Group, error: StorageError): void {
+  const { written, callbacks } = group
+  forEachBatch(group, forfeit)
   written?.reject(error)
   for (const done of callbacks) void rejected(error).catch(done)
 }

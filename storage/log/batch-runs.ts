@@ -1,5 +1,5 @@
 /** Describes the batches of a read as runs of index entries, and verifies them, without an object for each batch. */
-import { release, retain, viewOf } from '../../lib/common/buffer-pool.ts'
+import { release, releaseAll, retain, viewOf } from '../../lib/common/buffer-pool.ts'
 import type { LeaderEpoch, Offset } from '../../lib/common/ids.ts'
 import { batchSizeBytes } from '../../lib/common/record-batch.ts'
 import type { Address, IndexPage } from '../index/index-page.ts'
@@ -89,7 +89,10 @@ export class BatchRuns {
   }
 }
 
-/** Verifies the runs of a read that starts at `from`. Each buffer of the result may hold several batches. */
+/**
+ * Verifies the runs of a read that starts at `from`. Each buffer of the result may hold several batches. The buffers
+ * after a corrupt batch are released.
+ */
 export function verifyRuns(from: Offset, runs: readonly BatchRun[], stored: readonly RunBytes[]): VerifiedRuns {
   const slice = { batches: [] as Buffer[], sizeBytes: 0, nextOffset: from }
   for (const [index, { kind, spans }] of runs.entries()) {
@@ -108,6 +111,7 @@ export function verifyRuns(from: Offset, runs: readonly BatchRun[], stored: read
               : checkBatchAt(bytes, start, size, page.bases[i] as Offset, page.epochs[i] as LeaderEpoch)
         if (fault !== undefined) {
           if (start > 0) slice.batches.push(viewOf(bytes as Buffer, 0, start))
+          releaseAll([...buffers.slice(start > 0 ? current + 1 : current), ...stored.slice(index + 1).flat()])
           return { slice, corruption: { from: page.bases[i] as Offset, to: page.ends[i] as Offset, fault } }
         }
         slice.sizeBytes += size

@@ -2,7 +2,7 @@
  * Collects small batches from the journal, where entry headers and the batches of other logs lie between them. The
  * runs that are requested in one turn of the event loop share one sweep over the journal.
  */
-import { release, takeBuffer, viewOf } from '../../lib/common/buffer-pool.ts'
+import { readInto, release, takeBuffer, viewOf } from '../../lib/common/buffer-pool.ts'
 import { headerBytes, type Position } from '../journal/entry.ts'
 import type { Journal } from '../journal/journal.ts'
 import type { BatchRun, EntrySpan } from './batch-runs.ts'
@@ -92,7 +92,7 @@ export class SmallBatches {
     this.#journal = journal
   }
 
-  /** Returns the batches in one buffer, which ends before the first missing batch. The caller may `release` it. */
+  /** Returns the batches in one buffer, which ends before the first missing batch. The caller must `release` it. */
   async read(run: BatchRun): Promise<Buffer> {
     const copy = new RunCopy(run)
     this.#next ??= { copies: [], swept: this.#sweepNext() }
@@ -100,11 +100,18 @@ export class SmallBatches {
     try {
       await this.#next.swept
     } catch (error) {
-      if (!isCorruption(error)) throw error
-      // The bad sector may belong to another log, so continue with one batch at a time.
-      if (copy.position < Infinity) await this.#sweep([copy], 0)
+      await this.#retryAlone(copy, error).catch((failure: unknown) => {
+        release(copy.copied)
+        throw failure
+      })
     }
     return copy.copied
+  }
+
+  /** Continues with one batch at a time after a bad sector, which may belong to another log. */
+  async #retryAlone(copy: RunCopy, error: unknown): Promise<void> {
+    if (!isCorruption(error)) throw error
+    if (copy.position < Infinity) await this.#sweep([copy], 0)
   }
 
   async #sweepNext(): Promise<void> {
@@ -120,10 +127,12 @@ export class SmallBatches {
       const from = copies.reduce((first, { position }) => Math.min(first, position), Infinity)
       const info = this.#journal.fileOf(from)
       const limit = Math.max(from + 1, Math.min(from + stepBytes, info?.end ?? 0))
-      const memory = takeBuffer(copies.reduce((end, copy) => Math.max(end, copy.endBelow(limit)), 0) - from)
-      const window = viewOf(memory, 0, info === undefined ? 0 : await readAt(info, from + headerBytes, memory))
+      const bytes = copies.reduce((end, copy) => Math.max(end, copy.endBelow(limit)), 0) - from
+      const window = await readInto(bytes, (memory) =>
+        info === undefined ? 0 : readAt(info, from + headerBytes, memory),
+      )
       for (const copy of copies) copy.copy(window, from, limit)
-      release(memory)
+      release(window)
       copies = copies.filter(({ position }) => position < Infinity)
     }
   }

@@ -182,15 +182,26 @@ export class TailCache {
     else release(bytes)
   }
 
+  /** Releases all batches. */
+  close(): void {
+    for (const { tail, batch } of this.#queue.splice(this.#first)) {
+      tail.dropBelow(Infinity)
+      this.#uncount(batch)
+    }
+  }
+
+  #uncount({ bytes }: CachedBatch): void {
+    if (bytes.length < this.#copyBelowBytes) this.#bytes -= bytes.length + batchOverheadBytes
+    else this.#countLarge(bytes, -1)
+  }
+
   /** Evicts the oldest batches if the cache is too large, but none at or above `storedEnd`. */
   evict(storedEnd: Position): void {
     while (this.#bytes > this.#maxBytes) {
       const oldest = this.#queue[this.#first]
       if (oldest === undefined || (oldest.batch.position >= storedEnd && !oldest.batch.isRemoved)) break
       this.#first++
-      const { bytes } = oldest.batch
-      if (bytes.length < this.#copyBelowBytes) this.#bytes -= bytes.length + batchOverheadBytes
-      else this.#countLarge(bytes, -1)
+      this.#uncount(oldest.batch)
       if (!oldest.batch.isRemoved) oldest.tail.dropOldest(oldest.batch)
       oldest.batch = removed
     }

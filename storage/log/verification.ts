@@ -2,6 +2,7 @@
  * Verifies a log on disk. It checks every batch against its checksum and index entry, the index pages against each
  * other, and the recorded sizes. It reads one page at a time, so that appends and reads are not blocked.
  */
+import { releaseAll } from '../../lib/common/buffer-pool.ts'
 import type { Offset } from '../../lib/common/ids.ts'
 import { checkBatch } from '../journal/batch-check.ts'
 import type { IndexPage } from '../index/index-page.ts'
@@ -140,6 +141,7 @@ async function verifyBatches(
       bytes += stored[n]?.length ?? 0
       if (fault !== undefined) faults.push({ from: page.bases[entry] as Offset, to: page.ends[entry] as Offset, fault })
     }
+    releaseAll(stored)
   }
   return { faults, bytes }
 }

@@ -411,8 +411,10 @@ export class NodeLogStore implements LogStore, LogHost {
       if (this.#acceptsWrites) await this.#markClosed(closed)
     } catch (error) {
       if (!(error instanceof StorageError && error.kind === 'full')) throw error
+    } finally {
+      this.queue.stop(closed)
+      this.cache.close()
     }
-    this.queue.stop(closed)
     this.stalls.close()
   }
 

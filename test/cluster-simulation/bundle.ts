@@ -92,7 +92,8 @@ export async function loadSimulated<Module>(
       outfile,
       inject: [`${folder}/modules/globals.ts`],
       // The simulated machines run Linux, whichever system runs the test.
-      define: { 'process.platform': '"linux"' },
+      // invariants/leaks.ts replaces the leak check of real nodes.
+      define: { 'process.platform': '"linux"', 'process.env.SAMSA_VIOLATIONS_FILE': 'undefined' },
       packages: 'external',
       plugins: [simulatedMachine, ...plugins],
       sourcemap: true,

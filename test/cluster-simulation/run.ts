@@ -14,6 +14,7 @@ import type { Scene } from './faults/scene.ts'
 import { interruptStarts, schedule } from './faults/schedule.ts'
 import { scheduleStepFaults } from './faults/step-faults.ts'
 import { Internals } from './invariants/internals.ts'
+import { watchLeaks } from './invariants/leaks.ts'
 import { findReservation } from './invariants/replication-progress.ts'
 import { watchInvariants } from './invariants/watch.ts'
 import { outlastFault } from './lasting-fault.ts'
@@ -182,6 +183,7 @@ export const simulate: Simulate = async (seed, options = {}) => {
   }
   const scene = createScene(world, plan, trace, fail)
   watchInvariants(scene, plan, fail)
+  const findLeak = watchLeaks(scene)
   const { cluster } = scene
   cluster.racks = partial?.racks ?? []
   if (plan.interruptsStarts) interruptStarts(scene, durationMs)
@@ -211,6 +213,8 @@ export const simulate: Simulate = async (seed, options = {}) => {
     )
   })
   await world.events.run(() => isOver || mustEnd())
+  // Clients and other invariants may fail while the nodes close, so the result replaces their failures.
+  if (isOver && failure === undefined) failure = await findLeak()
   world.end()
   Error.stackTraceLimit = stackTraceLimit
   if (!isOver) fail('the run did not end')

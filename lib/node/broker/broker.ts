@@ -199,7 +199,7 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
   const repair: RepairQueries = repairQueries(options, deps, replicas, () => transactions)
   const groups = groupCoordinator(options, deps, replicas, { joins, leadership: contact, repair })
   const codecs = new CodecQueue(deps)
-  const requests = clientRequests(options, deps, replicas, joins, codecs)
+  const { readAhead, ...requests } = clientRequests(options, deps, replicas, joins, codecs)
   const write: WriteMarkers = (markers) => writeMarkers({ replicas, logs, groups }, markers)
   const transactions = transactionCoordinator(options, deps, replicas, requests.nextProducerId, write)
   const share = shareService(options, deps, { replicas, codecs, groups, repair, produce: requests.produce })
@@ -240,7 +240,7 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
         part.close()
       await cleanup?.close()
       await replicas.close()
-      for (const part of [shared.resignations, shared.flushes]) part.close()
+      for (const part of [readAhead, shared.resignations, shared.flushes]) part.close()
       await shared.highWatermarks.close()
     },
   }
@@ -370,7 +370,7 @@ function clientRequests(
   replicas: LocalReplicas,
   joins: TransactionJoins,
   codecs: CodecQueue,
-): ClientRequests {
+): ClientRequests & Pick<FetchDeps, 'readAhead'> {
   const { nodeId, fetchMaxBytes, maxSectionBytes = defaultMaxSectionBytes } = options
   const { quorum, logs, clock, turns } = deps
   const producerIds = new ProducerIds(quorum, nodeId)
@@ -386,6 +386,7 @@ function clientRequests(
   }
   return {
     nodeId,
+    readAhead: fetchDeps.readAhead,
     produce: produces.produce.bind(produces),
     fetch: (request, abandoned) => fetch(fetchDeps, request, abandoned),
     listOffset: (topicPartition, timestamp, currentLeaderEpoch, isolation, fromFollower, connection) =>

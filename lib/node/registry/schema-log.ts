@@ -1,5 +1,6 @@
 /** Reads and appends to the partition of `_schemas` that this broker leads, during one leader epoch. */
 import { setImmediate } from 'node:timers/promises'
+import { releaseAll } from '../../common/buffer-pool.ts'
 import type { Clock, Logger } from '../../common/deps.ts'
 import { ApiError, type ErrorName, messageOf } from '../../common/errors.ts'
 import type { LeaderEpoch, Millis, Offset, TopicPartition } from '../../common/ids.ts'
@@ -135,7 +136,10 @@ export class SchemaLog {
       neverAborted,
     )
     requireSuccess(result?.error)
-    return splitBatches(Buffer.concat(result?.records ?? [])).batches
+    const records = result?.records ?? []
+    const { batches } = splitBatches(Buffer.concat(records))
+    releaseAll(records)
+    return batches
   }
 
   async #applyBatch(batch: Buffer): Promise<void> {

@@ -1,5 +1,6 @@
 /** The sending side of a connection with another node. */
 import type { Socket } from 'node:net'
+import { forfeit, releaseAll } from '../../common/buffer-pool.ts'
 import type { NodeId } from '../../common/ids.ts'
 import { writePieces } from '../../io/socket-writes.ts'
 import type { PeerDeps } from './deps.ts'
@@ -33,10 +34,10 @@ export class FrameSender implements StreamLink {
 
   /** Sends frames immediately. */
   sendFrames(pieces: readonly Uint8Array[], held: readonly Uint8Array[] = noneHeld): void {
-    if (this.isEnded) return
-    if (!this.#line.isClear) return this.#pass(pieces, () => this.#writeNow(pieces, held))
-    this.#keepAlive.sent()
-    writePieces(this.#socket, pieces, held)
+    if (this.isEnded || this.#line.isClear) return this.#writeNow(pieces, held)
+    // An injected fault may drop the frames, or delay them beyond the end of the node.
+    held.forEach(forfeit)
+    this.#pass(pieces, () => this.#writeNow(pieces, noneHeld))
   }
 
   /** Sends a frame at the end of this turn of the event loop, in one system call with the other frames of the turn. */
@@ -56,7 +57,7 @@ export class FrameSender implements StreamLink {
   }
 
   #writeNow(pieces: readonly Uint8Array[], held: readonly Uint8Array[]): void {
-    if (this.isEnded) return
+    if (this.isEnded) return releaseAll(held)
     this.#keepAlive.sent()
     writePieces(this.#socket, pieces, held)
   }

@@ -5,6 +5,8 @@ import type { Payload, PeerError } from './types.ts'
 
 /** A request that waits for its response. */
 export interface PendingRequest {
+  /** Whether the caller releases the frame of the response, through its header. */
+  readonly releasesResponse: boolean
   resolve(response: Payload): void
   reject(error: PeerError): void
   /** Called whenever the timeout has passed. Returns the error, or undefined to wait for another timeout. */

@@ -3,7 +3,6 @@
  * the broker registers them, and early connections wait until the node is ready.
  */
 import { existsSync } from 'node:fs'
-import { poisonReleasedBuffers } from '../../common/buffer-pool.ts'
 import { epochIdOf } from '../../common/epoch-ids.ts'
 import { resolve } from 'node:path'
 import { formatAddress } from '../../common/address.ts'
@@ -40,6 +39,7 @@ import { establishIdentity, isFormatted } from './membership/identity.ts'
 import { handOverDuringMaintenance } from './membership/maintenance-handover.ts'
 import { callVotersWhileLeaderless } from './membership/voter-calls.ts'
 import { peerTransport, tlsListeners } from './security/listener-security.ts'
+import { watchForLeaks } from './leak-check.ts'
 import { LocalNodeView } from './local-node.ts'
 import { bindPeers } from './listeners/peer-listener.ts'
 import { PeerRouter } from './listeners/peer-router.ts'
@@ -67,8 +67,6 @@ const resignMs: Millis = 1000
  * from joining, the promise stays pending until `options.stop` aborts the startup.
  */
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
-  // Samsa's own test runner sets this variable.
-  if (process.env['SAMSA_POISON_BUFFERS'] === '1') poisonReleasedBuffers()
   const shutdown = new ShutdownStack(options.clock ?? systemClock, options.logger)
   const ports = new ShutdownStack(options.clock ?? systemClock, options.logger)
   const { dataDir } = quorumSettings(options.config)
@@ -121,6 +119,7 @@ async function bindPorts(options: NodeOptions, shutdown: ShutdownStack, ports: S
   const clock = faults === undefined ? ownClock : skewedClock(ownClock, faults)
   const { runningClock, turns } = watchEventLoop(options, clock, ports)
   const budget = nodeBudget(options, runningClock)
+  ports.push(watchForLeaks(budget.pools))
   const listeners = settings.isBroker
     ? await bindListeners(config, { clock, random, logger, turns }, budget)
     : undefined

@@ -1,4 +1,5 @@
 /** Moves batches to the end of the journal, which is how format 3 empties a journal file. */
+import { releaseAll } from '../../../lib/common/buffer-pool.ts'
 import type { Offset } from '../../../lib/common/ids.ts'
 import type { IndexPage } from '../../index/index-page.ts'
 import type { Position } from '../../journal/entry.ts'
@@ -36,18 +37,23 @@ export async function moveBatches(
   }
   const start = Math.max(offset, state.startOffset)
   await pages.walk(state, start, visit, (pagesOf) => pagesOf.newestPosition >= from && pagesOf.oldestPosition < to)
-  const intact = (await batches.read(locations)).filter(
-    (batch, i): batch is Buffer =>
-      batch !== undefined && checkBatch(batch, locations[i] as BatchLocation) === undefined,
-  )
-  // Leave corrupt batches where they are, so that reads report the corruption.
-  if (locations[0] === undefined || intact.length < locations.length) return { next, bytes: 0 }
-  // Batches that were truncated or compacted in the meantime must not be restored.
-  const hasMoved = await log.replaceIf(
-    () => revision === log.revision,
-    Math.max(locations[0].base, start),
-    next,
-    intact,
-  )
-  return { next, bytes: hasMoved ? bytes : 0 }
+  const stored = await batches.read(locations)
+  try {
+    const intact = stored.filter(
+      (batch, i): batch is Buffer =>
+        batch !== undefined && checkBatch(batch, locations[i] as BatchLocation) === undefined,
+    )
+    // Leave corrupt batches where they are, so that reads report the corruption.
+    if (locations[0] === undefined || intact.length < locations.length) return { next, bytes: 0 }
+    // Batches that were truncated or compacted in the meantime must not be restored.
+    const hasMoved = await log.replaceIf(
+      () => revision === log.revision,
+      Math.max(locations[0].base, start),
+      next,
+      intact,
+    )
+    return { next, bytes: hasMoved ? bytes : 0 }
+  } finally {
+    releaseAll(stored)
+  }
 }

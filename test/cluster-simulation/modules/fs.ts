@@ -166,3 +166,4 @@ export function notSimulated(): never {
 
 export const truncateSync = notSimulated
 export const readlinkSync = notSimulated
+export const appendFileSync = notSimulated

@@ -1,4 +1,5 @@
 /** One broker's part of a backup's cut, in the steps that docs/backup.md describes. All methods throw ApiError. */
+import { releaseAll } from '../../../common/buffer-pool.ts'
 import { maxCommitPauseMs } from '../../../common/backup.ts'
 import type { Clock } from '../../../common/deps.ts'
 import { ApiError } from '../../../common/errors.ts'
@@ -114,7 +115,10 @@ export class BrokerCut {
     if (cut === undefined) throw new ApiError('NOT_LEADER_OR_FOLLOWER', 'a partition was moved or deleted')
     const records = await cut.read(position, maxBytes)
     // A compaction may have started if the cut has expired during the read.
-    if (!this.unread.has(cut.partition)) throw cutExpired()
+    if (!this.unread.has(cut.partition)) {
+      releaseAll(records.batches)
+      throw cutExpired()
+    }
     const isLast = records.nextOffset >= cut.endOffset
     if (isLast) this.unread.delete(cut.partition)
     return { ...records, isLast }

@@ -1,6 +1,6 @@
 /** The committed records that a partition had at one moment, which a backup reads while the partition keeps growing. */
 import { assert } from '../../../common/assert.ts'
-import { release } from '../../../common/buffer-pool.ts'
+import { release, releaseAll } from '../../../common/buffer-pool.ts'
 import { idOfEpoch } from '../../../common/epoch-ids.ts'
 import { ApiError } from '../../../common/errors.ts'
 import type { LeaderEpoch, Offset, ProducerId } from '../../../common/ids.ts'
@@ -71,7 +71,12 @@ export class PartitionCut {
       this.partition.report(error, 'could not read a batch')
       throw new ApiError('KAFKA_STORAGE_ERROR', `${name} cannot be read: ${error.message}`)
     })
-    this.#check(position)
+    try {
+      this.#check(position)
+    } catch (error) {
+      releaseAll(slice.batches)
+      throw error
+    }
     const nextOffset = slice.batches.length === 0 ? endOffset : slice.nextOffset
     const aborted = new AbortedBatches(log, nextOffset, offset)
     const batches: Buffer[] = []

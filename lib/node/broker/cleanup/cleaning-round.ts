@@ -4,6 +4,7 @@
  * replacement at a time. A crash or a truncation between replacements is harmless: each replacement keeps the last
  * record of every key, and the next round begins at the same dirty offset.
  */
+import { releaseAll } from '../../../common/buffer-pool.ts'
 import type { Offset, ProducerId, Timestamp } from '../../../common/ids.ts'
 import * as recordBatch from '../../../common/record-batch.ts'
 import { markReached } from '../../../common/mark.ts'
@@ -157,8 +158,10 @@ export class CleaningRound {
   async #cleanTo(mapEnd: Offset): Promise<boolean> {
     const { log } = this.#target
     let storing = Promise.resolve(true)
+    let replacement = new ReplacementBuilder(this.#sizes.replacementBytes)
+    const store = (builder: ReplacementBuilder): Promise<boolean> =>
+      handled(this.#store(builder).finally(() => builder.close()))
     try {
-      let replacement = new ReplacementBuilder(this.#sizes.replacementBytes)
       for await (const batches of this.#slices(log.logStartOffset, mapEnd)) {
         if (batches === undefined) return false
         const rules = this.#rules(mapEnd)
@@ -166,14 +169,15 @@ export class CleaningRound {
           replacement.add(batch, await this.#clean(batch, rules))
           if (!replacement.isFull) continue
           if (!(await storing)) return false
-          storing = handled(this.#store(replacement))
+          storing = store(replacement)
           replacement = new ReplacementBuilder(this.#sizes.replacementBytes)
         }
       }
-      if (await storing) storing = handled(this.#store(replacement))
+      if (await storing) storing = store(replacement)
       return (await storing) && this.#target.isUnchanged()
     } finally {
       await storing.catch(() => false)
+      replacement.close()
     }
   }
 
@@ -247,20 +251,32 @@ export class CleaningRound {
 
   /**
    * Yields the batches that start in [from, to), reading one slice ahead. Yields undefined and stops if the log has
-   * changed.
+   * changed. The batches are valid until the next iteration.
    */
   async *#slices(from: Offset, to: Offset): AsyncGenerator<readonly Buffer[] | undefined> {
     let reading = from < to ? handled(this.#read(from)) : undefined
-    while (reading !== undefined) {
-      const { batches, nextOffset } = await reading
-      if (!this.#target.isUnchanged()) {
-        yield undefined
-        return
+    let current: readonly Buffer[] = []
+    try {
+      while (reading !== undefined) {
+        const { batches, nextOffset }: LogSlice = await reading
+        releaseAll(current)
+        current = batches
+        reading = undefined
+        if (!this.#target.isUnchanged()) {
+          yield undefined
+          return
+        }
+        // The log ends in a gap.
+        if (batches.length === 0) return
+        reading = nextOffset < to ? handled(this.#read(nextOffset)) : undefined
+        yield batches
       }
-      // The log ends in a gap.
-      if (batches.length === 0) return
-      reading = nextOffset < to ? handled(this.#read(nextOffset)) : undefined
-      yield batches
+    } finally {
+      releaseAll(current)
+      void reading?.then(
+        ({ batches }) => releaseAll(batches),
+        () => undefined,
+      )
     }
   }
 

@@ -1,4 +1,5 @@
 /** Collects consecutive cleaned batches into one replacement, which spans from the first changed batch to the last. */
+import { releaseAll, retain } from '../../../common/buffer-pool.ts'
 import type { Offset } from '../../../common/ids.ts'
 import * as recordBatch from '../../../common/record-batch.ts'
 
@@ -42,6 +43,7 @@ export class ReplacementBuilder {
     this.#added++
     this.#bytesBefore += batch.length
     if (cleaned !== undefined) {
+      retain(cleaned)
       this.#batches.push(cleaned)
       this.#bytesAfter += cleaned.length
     }
@@ -52,6 +54,11 @@ export class ReplacementBuilder {
         bytesBefore: this.#bytesBefore,
         bytesAfter: this.#bytesAfter,
       }
+  }
+
+  /** Releases the batches, which invalidates the result of `build`. */
+  close(): void {
+    releaseAll(this.#batches.splice(0))
   }
 
   get isFull(): boolean {

@@ -1,4 +1,5 @@
 /** ListOffsets, OffsetForLeaderEpoch and DeleteRecords, each for one partition. */
+import { releaseAll } from '../../../common/buffer-pool.ts'
 import type { ErrorName } from '../../../common/errors.ts'
 import type { LeaderEpoch, Millis, Offset, Timestamp, TopicPartition } from '../../../common/ids.ts'
 import { codecOf, maxTimestamp, nextOffset, partitionLeaderEpoch } from '../../../common/record-batch.ts'
@@ -119,10 +120,14 @@ async function byTimestamp(
   // The matching records of that batch are below the log start: search the batches after it.
   for (let offset = nextOffset(batch); offset < endOffset;) {
     const slice = await log.read(offset, { maxBytes: searchBytes, endOffset, atLeastOne: true })
-    for (const next of slice.batches) {
-      const later =
-        maxTimestamp(next) >= timestamp ? await searchBatch(deps, next, timestamp, log.logStartOffset) : undefined
-      if (later !== undefined) return later
+    try {
+      for (const next of slice.batches) {
+        const later =
+          maxTimestamp(next) >= timestamp ? await searchBatch(deps, next, timestamp, log.logStartOffset) : undefined
+        if (later !== undefined) return later
+      }
+    } finally {
+      releaseAll(slice.batches)
     }
     if (slice.nextOffset <= offset) break
     offset = slice.nextOffset

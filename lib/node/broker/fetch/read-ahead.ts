@@ -5,6 +5,7 @@
  * A read ahead starts only after a consumer has continued promptly where its last read ended, so slow consumers and
  * random reads cause no extra I/O.
  */
+import { releaseAll } from '../../../common/buffer-pool.ts'
 import type { Clock } from '../../../common/deps.ts'
 import type { Millis, Offset } from '../../../common/ids.ts'
 import type { LogSlice, PartitionLog, ReadLimits } from '../../../../storage/types.ts'
@@ -30,6 +31,7 @@ interface ExpectedRead {
 export class ReadAhead {
   readonly #clock: Clock
   #expected: ExpectedRead[] = []
+  #isClosed = false
 
   constructor(clock: Clock) {
     this.#clock = clock
@@ -38,8 +40,10 @@ export class ReadAhead {
   /** Returns the same result as `log.read`. */
   async read(log: PartitionLog, from: Offset, limits: ReadLimits): Promise<LogSlice> {
     const expected = this.#take(log, from)
-    const slice = (await usableResult(expected, limits)) ?? (await log.read(from, limits))
-    if (slice.nextOffset < limits.endOffset && this.#expected.length < maxExpectedReads) {
+    const prefetched = await usableResult(expected, limits)
+    if (prefetched === undefined && expected !== undefined) discard(expected)
+    const slice = prefetched ?? (await log.read(from, limits))
+    if (!this.#isClosed && slice.nextOffset < limits.endOffset && this.#expected.length < maxExpectedReads) {
       // A batch above `maxBytes` would exceed the reservation, so it is left for the consumer's own read.
       const next = { ...limits, atLeastOne: false }
       const isSequential = expected?.limits.maxBytes === limits.maxBytes
@@ -54,10 +58,17 @@ export class ReadAhead {
     return slice
   }
 
+  /** Releases the records that no consumer has requested. */
+  close(): void {
+    this.#isClosed = true
+    this.#expected.splice(0).forEach(discard)
+  }
+
   /** Removes the expired entries, and removes and returns the entry for this position. */
   #take(log: PartitionLog, from: Offset): ExpectedRead | undefined {
     const now = this.#clock.monotonic()
     const match = this.#expected.find((read) => read.log === log && read.from === from && read.expiresAt > now)
+    for (const read of this.#expected) if (read.expiresAt <= now) discard(read)
     this.#expected = this.#expected.filter((read) => read !== match && read.expiresAt > now)
     return match
   }
@@ -67,6 +78,10 @@ export class ReadAhead {
     for (const { limits, result } of this.#expected) if (result !== undefined) reservedBytes += limits.maxBytes
     return reservedBytes <= maxReservedBytes
   }
+}
+
+function discard({ result }: ExpectedRead): void {
+  void result?.then((slice) => releaseAll(slice?.batches ?? []))
 }
 
 /** Returns the batches that were read in advance, if a new read with `limits` would return exactly these batches. */

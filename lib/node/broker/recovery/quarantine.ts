@@ -2,6 +2,7 @@
  * A quarantined log is a log in the store that the metadata does not assign to this node. It is neither served nor
  * changed, and only an operator removes it. A node deletes a log only after it has read the record that deletes it.
  */
+import { unpooled } from '../../../common/buffer-pool.ts'
 import { idOfEpoch } from '../../../common/epoch-ids.ts'
 import { type NodeId, type Offset, partitionKey, type TopicId, type TopicPartition } from '../../../common/ids.ts'
 import type { LogStore, PartitionLog } from '../../../../storage/types.ts'
@@ -38,7 +39,7 @@ export async function quarantineRecords(logs: LogStore, source: PartitionLog, fr
   while (copy.logEndOffset < endOffset) {
     const { batches } = await source.read(copy.logEndOffset, { maxBytes: pageBytes, endOffset, atLeastOne: true })
     if (batches.length === 0) break
-    await copy.append(batches.map((batch) => Buffer.from(batch)))
+    await copy.append(batches.map(unpooled))
   }
   await logs.flush()
   return copy.topicPartition

@@ -4,7 +4,7 @@
  * and the follower's next fetch determines how replication continues.
  */
 import { assert, AssertionError } from '../../../common/assert.ts'
-import { release, retain } from '../../../common/buffer-pool.ts'
+import { releaseAll, retain } from '../../../common/buffer-pool.ts'
 import { BadFrameError } from '../../../common/frame-splitter.ts'
 import type { BrokerEpoch, Millis, NodeId, Offset } from '../../../common/ids.ts'
 import type { Clock, Timer } from '../../../common/deps.ts'
@@ -198,7 +198,7 @@ export class OutgoingStreams {
     this.#queuedBytes = 0
     const copy = this.#isBacklogged ? compactCopy(pieces) : undefined
     if (copy === undefined) return this.link.sendFrames(pieces, batches)
-    for (const batch of batches) release(batch)
+    releaseAll(batches)
     this.link.sendFrames([copy], [])
   }
 

@@ -3,7 +3,7 @@
  * reads run in the background, so no response waits for the disk and a lagging partition does not delay the others.
  */
 import { assert } from '../../../common/assert.ts'
-import { release, retain } from '../../../common/buffer-pool.ts'
+import { releaseAll, retain } from '../../../common/buffer-pool.ts'
 import type { Millis, NodeId, Offset } from '../../../common/ids.ts'
 import type { Clock, Logger } from '../../../common/deps.ts'
 import { markReached } from '../../../common/mark.ts'
@@ -217,7 +217,7 @@ export class PartitionSender {
 
 /** Releases the reader's reference to each batch. */
 export function releaseRecords({ batches }: LogSlice): void {
-  for (const batch of batches) release(batch)
+  releaseAll(batches)
 }
 
 /** Whether the follower has not had a response in this leader epoch. */

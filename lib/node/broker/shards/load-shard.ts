@@ -1,4 +1,5 @@
 /** Loads a shard by replaying its partition, including transaction markers. Records of unknown types are skipped. */
+import { releaseAll } from '../../../common/buffer-pool.ts'
 import type { Offset } from '../../../common/ids.ts'
 import { isControl, isTransactional, partitionLeaderEpoch, producerId } from '../../../common/record-batch.ts'
 import { readMarker } from '../../../common/transaction-marker.ts'
@@ -39,11 +40,15 @@ export async function loadShard<T extends ShardTypes>(
     const limits: ReadLimits = { maxBytes: readBytes, endOffset, atLeastOne: true }
     // A new leader has just fetched the newest records, so most of them are cached.
     const slice = log.readCached(from, limits) ?? (await log.read(from, limits))
-    for (const batch of slice.batches) {
-      if (isControl(batch)) replayMarker(batch, shard)
-      else await replayBatch(batch, from, shard, format, turns, load)
-      if (!turns.mayRun(kind)) await turns.next(kind)
-      if (load.cancelled) return
+    try {
+      for (const batch of slice.batches) {
+        if (isControl(batch)) replayMarker(batch, shard)
+        else await replayBatch(batch, from, shard, format, turns, load)
+        if (!turns.mayRun(kind)) await turns.next(kind)
+        if (load.cancelled) return
+      }
+    } finally {
+      releaseAll(slice.batches)
     }
     // Compaction may have removed the last records below `endOffset`.
     if (slice.batches.length === 0) return

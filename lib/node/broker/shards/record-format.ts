@@ -22,6 +22,7 @@ export interface CoordinatorFormat<T extends ShardTypes> {
   /** Whether records from before a loss in their own log are replayed like those from before a quorum recovery. */
   readonly repairsOwnLoss?: true
   encode(record: T['record']): RecordBytes
+  /** The result must not contain views of the arguments, whose memory is reused. */
   decode(key: Buffer | null, value: Buffer | null): ReadRecord<T['record']>
   /** A cheap upper bound for the encoded size; may be Infinity. */
   maxBytes(records: readonly T['record'][]): number

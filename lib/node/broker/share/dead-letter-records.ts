@@ -1,4 +1,5 @@
 /** Reads failed records from a partition's log, and builds the records for the dead-letter topic (KIP-1191). */
+import { unpooled } from '../../../common/buffer-pool.ts'
 import type { Offset } from '../../../common/ids.ts'
 import { batchHeaderBytes, isControl, nextOffset } from '../../../common/record-batch.ts'
 import {
@@ -64,7 +65,7 @@ async function* recordsOf(
     const { log, highWatermark: endOffset } = partition
     position = Math.max(position, range.firstOffset, log.logStartOffset)
     if (position >= endOffset) return
-    const [batch] = (await log.read(position, { maxBytes: 0, endOffset, atLeastOne: true })).batches
+    const [batch] = (await log.read(position, { maxBytes: 0, endOffset, atLeastOne: true })).batches.map(unpooled)
     if (batch === undefined) return
     for (const record of isControl(batch) ? [] : readRecords(batch)) {
       while ((ranges[index]?.lastOffset ?? Infinity) < record.offset) index++

@@ -1,11 +1,13 @@
 /** One ShareFetch. It acquires records from the partitions of its session, and waits if there are none. */
+import { retain } from '../../../common/buffer-pool.ts'
 import type { Clock, Timer } from '../../../common/deps.ts'
 import type { ErrorName } from '../../../common/errors.ts'
 import type { TopicPartition } from '../../../common/ids.ts'
 import { lengthOf } from '../../coordinator/share/state/share-state.ts'
 import { StorageError } from '../../../../storage/types.ts'
+import { assertMayWait } from '../fetch/read-memory.ts'
 import type { SessionPartition, ShareSession } from './sessions.ts'
-import { acquiredBatches, type ShareRead } from './share-log.ts'
+import { acquiredBatches, releaseRead, type ShareRead } from './share-log.ts'
 import type { SharePartition, Waiter } from './share-partition.ts'
 import type { FetchedPartition, FetchLimits } from './types.ts'
 
@@ -21,7 +23,7 @@ export function withoutRecords(topicPartition: TopicPartition, error: ErrorName)
   return { topicPartition, error, records: [], acquired: [] }
 }
 
-/** Resolves with the partitions that have records or an error. Rejects only on an internal bug. */
+/** Resolves with the partitions that have an error, or records that the caller must release. Rejects only on a bug. */
 export function shareFetch(
   session: ShareSession,
   partitions: readonly SessionPartition[],
@@ -130,6 +132,7 @@ class ShareFetch implements Waiter {
       const pending = this.#read(share, this.#remainingRecords, this.#remainingBytes)
       const read = pending instanceof Promise ? await pending : pending
       if (read !== undefined && !this.#hasEnded()) this.#acquire(share, read)
+      releaseRead(read)
     }
     if (this.#hasEnded()) return
     const mustBeAlone = this.#limits.concurrency === 'shared' && shares.some(({ hasSuspect }) => hasSuspect)
@@ -138,6 +141,7 @@ class ShareFetch implements Waiter {
     const hasChanged = this.#phase === 'again'
     this.#phase = 'waiting'
     if (hasChanged) this.retry()
+    else assertMayWait(memory)
   }
 
   /** Returns the open share partition and watches it, or records the partition's error. */
@@ -159,6 +163,7 @@ class ShareFetch implements Waiter {
     let missingBytes = Math.min(this.#limits.minBytes, this.#remainingBytes)
     for (const share of shares) {
       const read = await this.#read(share, Infinity, missingBytes)
+      releaseRead(read)
       missingBytes -= read?.sizeBytes ?? 0
       if (missingBytes <= 0 || read?.hasMore === true) return true
     }
@@ -203,6 +208,7 @@ class ShareFetch implements Waiter {
     const { acquired = [], isIsolated = false } = share.acquire(this.#session.memberId, request) ?? {}
     if (acquired.length === 0) return
     const records = acquiredBatches(batches, acquired)
+    records.forEach(retain)
     this.#results.push({ topicPartition: share.partition.topicPartition, error: 'NONE', records, acquired })
     this.#remainingBytes -= records.reduce((sum, { length }) => sum + length, 0)
     this.#remainingRecords -= isIsolated ? Infinity : acquired.reduce((sum, range) => sum + lengthOf(range), 0)

@@ -1,10 +1,11 @@
 /** Reads a partition's log for one share group, and selects the bytes that a member has acquired. */
+import { release } from '../../../common/buffer-pool.ts'
 import type { Offset } from '../../../common/ids.ts'
 import * as recordBatch from '../../../common/record-batch.ts'
 import type { LogBatch } from '../../coordinator/share/delivery/acquisition.ts'
 import type { OffsetRange } from '../../coordinator/share/state/share-state.ts'
 import { RecordCursor } from '../../../protocol/records/record-cursor.ts'
-import type { LogSlice } from '../../../../storage/types.ts'
+import type { LogSlice, PartitionLog } from '../../../../storage/types.ts'
 import { AbortedBatches } from '../cleanup/aborted-batches.ts'
 import { readCached } from '../fetch/gap-end.ts'
 import type { Partition } from '../partition.ts'
@@ -15,7 +16,7 @@ export interface ReadBatch extends LogBatch {
   readonly bytes: Buffer
 }
 
-/** The result of a read. */
+/** The result of a read, which the reader must pass to `releaseRead`. */
 export interface ShareRead {
   readonly from: Offset
   readonly batches: readonly ReadBatch[]
@@ -59,15 +60,20 @@ export class ShareLog {
       endOffset,
       atLeastOne: true,
     }
-    const describe = (slice: LogSlice): ShareRead => this.#describe(slice, from, endOffset, settings)
+    const describe = (slice: LogSlice): ShareRead => this.#describe(log, slice, from, endOffset, settings)
     const cached = readCached(log, from, limits)
     return cached === undefined ? log.read(from, limits).then(describe) : describe(cached)
   }
 
-  #describe(slice: LogSlice, from: Offset, endOffset: Offset, { isolation }: ShareSettings): ShareRead {
+  #describe(
+    log: PartitionLog,
+    slice: LogSlice,
+    from: Offset,
+    endOffset: Offset,
+    { isolation }: ShareSettings,
+  ): ShareRead {
     const { sizeBytes, nextOffset } = slice
-    const aborted =
-      isolation === 'readCommitted' ? new AbortedBatches(this.#partition.log, nextOffset, from) : undefined
+    const aborted = isolation === 'readCommitted' ? new AbortedBatches(log, nextOffset, from) : undefined
     const batches = slice.batches.map((bytes): ReadBatch => ({
       firstOffset: recordBatch.baseOffset(bytes),
       lastOffset: recordBatch.lastOffset(bytes),
@@ -79,6 +85,11 @@ export class ShareLog {
     if (batches.length > 0) this.#bytesPerBatch = sizeBytes / batches.length
     return { from, batches, sizeBytes, hasMore: nextOffset < endOffset && batches.length > 0 }
   }
+}
+
+/** Releases the reader's reference to each batch. */
+export function releaseRead(read: ShareRead | undefined): void {
+  for (const { bytes } of read?.batches ?? []) release(bytes)
 }
 
 /** Returns the batches that contain acquired offsets. `acquired` is in ascending order. */

@@ -20,6 +20,7 @@ export function dumpLogApi({ broker, quorum }: Services): ApiHandler {
       const read = await broker.inspection.read({ topicId: topic.found.topicId, partition }, fromOffset, bytes)
       if ('error' in read) return failure(read.error, read.message)
       const { batches, segments, ...logState } = read
+      context.releaseWhenSent?.(batches)
       return { errorCode: 0, nodeId: broker.nodeId, ...logState, segments: [...segments], batches }
     },
     errorResponse: (_request, error, message) => failure(error, message),

@@ -16,14 +16,13 @@ export function backupReadApi({ broker, turns }: Services): ApiHandler {
       requireCluster(context, 'alter')
       const cut = broker.backups.cutOf(context.signal)
       const partitions: ResponseInput<typeof backupRead>['partitions'][number][] = []
-      const held: (readonly Buffer[])[] = []
       let room = (await context.memory?.reserve(maxResponseBytes)) ?? maxResponseBytes
       for (const position of request.partitions.slice(0, maxPartitions)) {
         if (!turns.mayRun(backupRead.name)) await turns.next(backupRead.name)
         try {
           const { readBytes, isLast, ...records } = await cut.read(position, room)
           partitions.push({ errorCode: 0, ...records })
-          held.push(records.batches)
+          context.releaseWhenSent?.(records.batches)
           room -= readBytes
           if (!isLast || room <= 0) break
         } catch (error) {
@@ -31,7 +30,6 @@ export function backupReadApi({ broker, turns }: Services): ApiHandler {
           partitions.push({ errorCode: errorCode(error.error), errorMessage: error.message, batches: [] })
         }
       }
-      context.releaseWhenSent?.(held.flat())
       return { errorCode: 0, partitions }
     },
     errorResponse: (_, error, errorMessage) => ({ errorCode: errorCode(error), errorMessage, partitions: [] }),

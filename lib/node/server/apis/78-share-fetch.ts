@@ -57,6 +57,7 @@ export function shareFetchApi(services: Services): ApiHandler {
         },
         context.signal,
       )
+      context.releaseWhenSent?.(result.fetched.flatMap(({ records }) => records))
       const response = buildResponse(
         result,
         session.sessionEpoch === shareSessionEpochs.open ? added : [],

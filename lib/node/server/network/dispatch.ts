@@ -3,7 +3,7 @@
  * response or a closed connection. The same applies to a request that fails unexpectedly, whose error is logged.
  */
 import type { Authorizer } from '../../authorizer/authorizer.ts'
-import { retain } from '../../../common/buffer-pool.ts'
+import { forfeit } from '../../../common/buffer-pool.ts'
 import { ApiError, errorCode, type ErrorName } from '../../../common/errors.ts'
 import type { Millis } from '../../../common/ids.ts'
 import type { Logger } from '../../../common/deps.ts'
@@ -263,7 +263,7 @@ export class Dispatcher {
   #failed(exchange: Exchange, error: unknown): Reply {
     const { handler, request, context } = exchange
     // Keep the frame out of the buffer pool, because work that the failed handler has started may still read it.
-    retain(exchange.frame)
+    forfeit(exchange.frame)
     if (error instanceof ApiError)
       return this.#encode(exchange, handler.errorResponse(request, error.error, error.message, context))
     this.#logger.error(

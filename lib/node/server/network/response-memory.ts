@@ -25,6 +25,10 @@ export class ResponseMemory implements ReadMemory {
     return this.#unsentBytes > 0 && !this.#pool.hasRoom
   }
 
+  get reservedBytes(): number {
+    return this.#reservedBytes
+  }
+
   reserve(wantedBytes: number, batchBytes = wantedBytes): number | Promise<number> {
     this.release()
     if (this.#pool.hasRoom) return this.#grant(wantedBytes, batchBytes)

@@ -1,6 +1,7 @@
 /** Inspects and repairs the data directory of a stopped node. The node cannot start while the directory is open. */
 import { access } from 'node:fs/promises'
 import { join } from 'node:path'
+import { unpooled } from '../../../common/buffer-pool.ts'
 import type { NodeId, Offset, TopicId, TopicPartition } from '../../../common/ids.ts'
 import type { LogPage, StoredFault } from '../../../client/admin/stored-log.ts'
 import { decodeRecords, UnknownFormatError } from '../../quorum/record-codec.ts'
@@ -137,7 +138,7 @@ async function stoppedNode(opened: InspectedStore): Promise<StoppedNode> {
           isDamaged,
           segments,
           nextOffset: next,
-          batches: slice.batches,
+          batches: slice.batches.map(unpooled),
         }
       },
       async verify({ topicPartition }, progress) {
