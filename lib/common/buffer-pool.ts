@@ -125,7 +125,7 @@ function endLoan(block: Block): void {
 }
 
 /** The result of a read, with one reference for each buffer. A batch that is missing on disk is undefined. */
-type Buffers = readonly (Uint8Array | undefined)[]
+export type Buffers = readonly (Uint8Array | undefined)[]
 
 /** Releases each buffer. */
 export function releaseAll(buffers: Buffers): void {
@@ -147,26 +147,6 @@ export function unpooled(bytes: Buffer): Buffer {
   const copy = Buffer.from(bytes)
   release(bytes)
   return copy
-}
-
-/** Takes a buffer, and returns the part that `read` has filled. If `read` fails, the buffer returns to the pool. */
-export async function readInto(bytes: number, read: (memory: Buffer) => number | Promise<number>): Promise<Buffer> {
-  const memory = takeBuffer(bytes)
-  try {
-    return viewOf(memory, 0, await read(memory))
-  } catch (error) {
-    release(memory)
-    throw error
-  }
-}
-
-/** Like `Promise.all`, but if one read fails, the results of the other reads are released. */
-export function joinReads<T extends Buffers>(reads: readonly Promise<T>[]): Promise<T[]> {
-  const joined = Promise.all(reads)
-  joined.catch(() => {
-    for (const read of reads) void read.then(releaseAll, () => undefined)
-  })
-  return joined
 }
 
 /** Whether `bytes` is a view of a pooled buffer. */

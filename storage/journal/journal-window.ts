@@ -2,7 +2,8 @@
  * A range of the journal that is read from the disk at most once, in chunks, and then stays in memory. The drain
  * collects the batches of all logs from it, so its reads do not depend on the order in which the logs were written.
  */
-import { joinReads, release, retain, takeBuffer, viewOf } from '../../lib/common/buffer-pool.ts'
+import { joinReads } from '../disk/pooled-reads.ts'
+import { release, retain, takeBuffer, viewOf } from '../../lib/common/buffer-pool.ts'
 import { Semaphore } from '../../lib/io/concurrency.ts'
 import { storageError } from '../leveldb/database.ts'
 import { isCorruption } from '../types.ts'

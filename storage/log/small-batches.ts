@@ -2,7 +2,8 @@
  * Collects small batches from the journal, where entry headers and the batches of other logs lie between them. The
  * runs that are requested in one turn of the event loop share one sweep over the journal.
  */
-import { readInto, release, takeBuffer, viewOf } from '../../lib/common/buffer-pool.ts'
+import { readInto } from '../disk/pooled-reads.ts'
+import { release, takeBuffer, viewOf } from '../../lib/common/buffer-pool.ts'
 import { headerBytes, type Position } from '../journal/entry.ts'
 import type { Journal } from '../journal/journal.ts'
 import type { BatchRun, EntrySpan } from './batch-runs.ts'

@@ -64,7 +64,7 @@ export const streamMutants: readonly Mutant[] = [
     file: 'storage/journal/write-queue.ts',
     edits: [
       ['    retain(entry.value)\n', ''],
-      ['if (kind === entryKind.batch) release(value)', 'void [kind, value]'],
+      ['kind === entryKind.batch || kind === entryKind.staged) visit', 'kind === entryKind.staged) visit'],
     ],
   },
   {

@@ -40,6 +40,8 @@ export class Socket extends Duplex {
   #pendingBytes = 0
   /** Completes a write that is blocked by backpressure. */
   #unblock: (() => void) | undefined
+  /** The callback of the write in flight, which Node.js also calls if the socket is destroyed. */
+  #written: (() => void) | undefined
   #hasEnded = false
 
   constructor(owner: Process, allowHalfOpen: boolean, onread?: OnReadOpts) {
@@ -148,10 +150,19 @@ export class Socket extends Duplex {
     this.#forget()
     this.#tellOther()
     this.#received.length = 0
+    this.#early = this.#unblock = undefined
+    this.#finishWrite()
     done(error)
   }
 
+  #finishWrite(): void {
+    const done = this.#written
+    this.#written = undefined
+    done?.()
+  }
+
   #send(chunks: readonly Buffer[], done: () => void): void {
+    this.#written = done
     const other = this.#other
     if (other === undefined || this.#way === undefined) {
       this.#early = () => this.#send(chunks, done)
@@ -165,14 +176,14 @@ export class Socket extends Duplex {
     const cut = random.below(16) === 0 ? random.below(bytes.length) : 0
     if (cut > 0) network.send(this.#way, () => other.#arrived(bytes.subarray(0, cut)))
     network.send(this.#way, () => other.#arrived(cut === 0 ? bytes : bytes.subarray(cut)), bytes.length)
-    if (other.#pendingBytes <= network.bufferBytes) return done()
+    if (other.#pendingBytes <= network.bufferBytes) return this.#finishWrite()
     // The receiver owns `bytes`, and may change them.
     const written = Buffer.from(bytes)
     this.#unblock = () => {
       // A real socket copies the bytes that did not fit into its send buffer only now, so they must still be unchanged.
       if (!written.equals(Buffer.concat(chunks)))
         throw new Error('a buffer changed while a socket was still sending it')
-      done()
+      this.#finishWrite()
     }
   }
 

@@ -1,0 +1,22 @@
+/** Reads into pooled buffers, so that a failed read leaves no buffer without an owner. */
+import { type Buffers, release, releaseAll, takeBuffer, viewOf } from '../../lib/common/buffer-pool.ts'
+
+/** Takes a buffer, and returns the part that `read` has filled. If `read` fails, the buffer returns to the pool. */
+export async function readInto(bytes: number, read: (memory: Buffer) => number | Promise<number>): Promise<Buffer> {
+  const memory = takeBuffer(bytes)
+  try {
+    return viewOf(memory, 0, await read(memory))
+  } catch (error) {
+    release(memory)
+    throw error
+  }
+}
+
+/** Like `Promise.all`, but if one read fails, the results of the other reads are released. */
+export function joinReads<T extends Buffers>(reads: readonly Promise<T>[]): Promise<T[]> {
+  const joined = Promise.all(reads)
+  joined.catch(() => {
+    for (const read of reads) void read.then(releaseAll, () => undefined)
+  })
+  return joined
+}
