@@ -1,6 +1,6 @@
 /**
  * Writes files so that they survive a power loss. Commands and tools use these functions before they report success,
- * which test/tidy/durable-writes.ts enforces.
+ * which test/support/durability checks from their system calls.
  */
 import { fsync } from 'node:fs'
 import { mkdir, open, readdir, realpath, rm, stat, writeFile } from 'node:fs/promises'

@@ -1,6 +1,7 @@
 /** Copies, empties and replaces the data directories of the nodes of a local cluster. */
 import { existsSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
+import { createDirectory, flushPath } from '../../platform/durable-files.ts'
 import { describeQuorum } from '../../client/admin/quorum.ts'
 import { nodeNames } from '../../common/enumeration.ts'
 import { diskLossRisks } from '../chaos/core/disk-loss.ts'
@@ -33,6 +34,7 @@ export async function backUpDirectory(state: ClusterState, node: NodeState, back
   if (!existsSync(node.dataDir)) throw new Failure(exit.notFound, `node ${node.id} has no data directory to copy.`)
   const found = await findProcess({ dir: state.dir, ...node })
   await whilePaused(state.dir, found === undefined ? [] : [found], () => copyDirectory(node.dataDir, backup))
+  await flushPath(backup)
 }
 
 /** Replaces `to` with a copy of `from`. The old directory stays until the copy is complete. */
@@ -40,6 +42,7 @@ async function copyDirectory(from: string, to: string): Promise<void> {
   const partial = `${to}.partial`
   try {
     await removePath(partial)
+    await createDirectory(dirname(to))
     await copyDataDirectory(from, partial)
     await removePath(to)
     await renamePath(partial, to)
@@ -55,7 +58,10 @@ export function replaceDirectory(dir: string, nodeId: number, backup: string | u
   return withDirectoryLock(dir, async () => {
     const wasRunning = await killNode(dir, requireNode(await requireState(dir), nodeId))
     if (backup === undefined) await removePath(dataPath(dir, nodeId))
-    else await copyDirectory(backup, dataPath(dir, nodeId))
+    else {
+      await copyDirectory(backup, dataPath(dir, nodeId))
+      await flushPath(dataPath(dir, nodeId))
+    }
     return wasRunning
   })
 }

@@ -1,8 +1,9 @@
 /**
  * Allows one chaos run at a time on a cluster. Two runs would heal each other's faults, and report them as anomalies.
  */
-import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { createDirectory } from '../../platform/durable-files.ts'
 import { historiesPath } from './history-file.ts'
 import { exit, Failure, systemCode } from '../common/failure.ts'
 import { processExists } from '../../platform/process-table.ts'
@@ -13,7 +14,7 @@ import { processExists } from '../../platform/process-table.ts'
  */
 export async function withRunLock<T>(dir: string, work: () => Promise<T>): Promise<T> {
   const path = join(historiesPath(dir), 'run.pid')
-  await mkdir(historiesPath(dir), { recursive: true })
+  await createDirectory(historiesPath(dir))
   const holder = Number(await readFile(path, 'utf8').catch(() => ''))
   // A run that was killed leaves its file behind.
   if (holder > 0 && !processExists(holder)) await rm(path, { force: true })

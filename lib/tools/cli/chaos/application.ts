@@ -1,6 +1,7 @@
 /** `samsa chaos app`: tests the user's application, first without faults and then with them. */
-import { mkdir, rm } from 'node:fs/promises'
+import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
+import { createDirectory } from '../../../platform/durable-files.ts'
 import { type ChaosAppFlags, defaultSeconds } from './application-flags.ts'
 import { behaviourLines, findObstacle, recordText } from '../../chaos/core/application/baseline.ts'
 import { learn } from '../../chaos/core/application/behaviour.ts'
@@ -168,9 +169,9 @@ async function buildPlan(command: readonly string[], flags: ChaosAppFlags): Prom
     lookups.set(topic, [...(lookups.get(topic) ?? []), ...(await readLookupFile(file))])
   const seed = flags.seed ?? systemRandom.below(1_000_000_000)
   const folder = historiesPath(newClusterDir())
-  await mkdir(newClusterDir(), { recursive: true })
+  await createDirectory(newClusterDir())
   await writeGitignore(newClusterDir())
-  await mkdir(folder, { recursive: true })
+  await createDirectory(folder)
   const logPath = join(folder, `${seed}.log`)
   await rm(logPath, { force: true })
   return {
