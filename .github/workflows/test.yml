@@ -15,7 +15,7 @@ jobs:
     runs-on: ubuntu-latest
     # .ci/run installs Debian's packages of Chromium, PostgreSQL and MariaDB.
     container:
-      image: node:20-bookworm
+      image: node:20.20.2-bookworm
       options: --init
     timeout-minutes: 120
     steps:
@@ -25,6 +25,8 @@ jobs:
         with:
           go-version: '1.26'
       - run: .ci/run
+        env:
+          LATEST_RELEASES: ${{ github.event_name == 'schedule' && '1' || '0' }}
       - if: github.event_name == 'schedule'
         run: npm run test:soak -- --minutes 60
 

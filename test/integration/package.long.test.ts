@@ -9,7 +9,7 @@ import { transform } from 'esbuild'
 import t from 'tap'
 import { assertMatch } from '../support/assertions.ts'
 import { runChild } from '../support/children.ts'
-import { installing as env, isOffline, packSamsa } from '../support/packed.ts'
+import { installing as env, isOffline, lockedVersions, packSamsa } from '../support/packed.ts'
 import { pageSection } from '../support/pages.ts'
 import { removeFolder, startNodeProcess, temporaryFolder } from '../support/node-process.ts'
 
@@ -44,6 +44,8 @@ console.log(cluster.brokers.length, 'nodes:', ...values)
 /** Package managers other than npm, in the versions that are tested. */
 const managers = { pnpm: '12.30.1', yarn: '1.22.22', '@yarnpkg/cli-dist': '4.18.1' }
 
+const overrides = await lockedVersions()
+
 /** The install commands and project files for each package manager. */
 const ways: readonly {
   readonly name: string
@@ -51,7 +53,12 @@ const ways: readonly {
   readonly add: readonly string[]
   readonly files?: Readonly<Record<string, string>>
 }[] = [
-  { name: 'pnpm', command: ['pnpm/bin/pnpm.mjs'], add: ['add'] },
+  {
+    name: 'pnpm',
+    command: ['pnpm/bin/pnpm.mjs'],
+    add: ['add'],
+    files: { 'pnpm-workspace.yaml': JSON.stringify({ overrides }) },
+  },
   { name: 'Yarn 1', command: ['yarn/bin/yarn.js'], add: ['add', '--non-interactive'] },
   {
     name: "Yarn 4 with Plug'n'Play",
@@ -99,7 +106,7 @@ t.test('the package contains the files that users need, and no others', async (t
 t.test('the package works after npm install', async (t) => {
   const elsewhere = join(folder, 'elsewhere')
   await mkdir(elsewhere)
-  await writeFile(join(elsewhere, 'package.json'), '{ "name": "elsewhere", "private": true }')
+  await writeFile(join(elsewhere, 'package.json'), JSON.stringify({ name: 'elsewhere', private: true, overrides }))
   const installed = await runChild('npm', ['install', '--prefer-offline', '--no-package-lock', tarball], {
     cwd: elsewhere,
     env,
@@ -177,7 +184,8 @@ t.test('other package managers install the package without errors or warnings', 
     const project = join(folder, name.replaceAll(/\W/g, '-'))
     const isYarn4 = command[0]?.startsWith('@yarnpkg') === true
     await mkdir(project)
-    for (const [file, text] of Object.entries({ 'package.json': '{ "private": true }', ...files, 't.mjs': userTest }))
+    const manifest = JSON.stringify({ private: true, ...(name !== 'pnpm' && { resolutions: overrides }) })
+    for (const [file, text] of Object.entries({ 'package.json': manifest, ...files, 't.mjs': userTest }))
       await writeFile(join(project, file), text)
     const run = (...words: string[]) =>
       runChild(process.execPath, [...command.map((path) => join(tools, 'node_modules', path)), ...words], {

@@ -44,3 +44,18 @@ export async function packSamsa(folder: string): Promise<{ readonly tarball: str
 export function isOffline({ stdout, stderr }: { readonly stdout: string; readonly stderr: string }): boolean {
   return /ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ETIMEDOUT|ENOTCACHED|network/i.test(stdout + stderr)
 }
+
+/**
+ * Returns the versions of the lockfile, to which a test installation pins the indirect dependencies, so that no new
+ * release can fail a commit. With `LATEST_RELEASES=1`, it pins nothing.
+ */
+export async function lockedVersions(): Promise<Record<string, string>> {
+  if (process.env['LATEST_RELEASES'] === '1') return {}
+  const { packages } = JSON.parse(await readFile('package-lock.json', 'utf8'))
+  const installed = Object.entries(packages)
+    .filter(([path, { dev, devOptional, optional }]) => path !== '' && !dev && !devOptional && !optional)
+    .map(([path, { version }]) => [path.split('node_modules/').at(-1), version])
+  // Package managers have no common syntax for a package that is installed in several versions.
+  const isUnique = ([name, version]) => installed.every((other) => other[0] !== name || other[1] === version)
+  return Object.fromEntries(installed.filter(isUnique))
+}
