@@ -3,16 +3,22 @@
  *
  *   --run                 also runs the tests
  *   --tier quick|long     selects one tier: files named `*.long.test.ts` are long, and all others are quick
+ *   --changed             selects the tests that the change since --since can affect
+ *   --simulations MODE    selects `only` the long simulations, or `none` of them
+ *   --except NAME         leaves out a folder or file
+ *   --list                only prints the selected tests
  *   --record              with --run, records the durations that determine the order of later runs
  *   --stress              runs the named or changed tests --runs times under load; a change begins at --since
  *   --soak                runs the randomized tests with new seeds for --minutes, with --factor times the rounds
  */
-import { readdirSync, rmSync } from 'node:fs'
+import { readFileSync, rmSync } from 'node:fs'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { build, stop } from 'esbuild'
-import { changedTests } from './changed-tests.js'
+import { affectedTests } from './affected-tests.js'
+import { editedFiles, touchedFiles } from './changed-files.js'
+import { isNamed, isSimulation, testFiles, testNames, tierOf } from './test-names.js'
 
 process.chdir(fileURLToPath(new URL('../..', import.meta.url)))
 const { values: options, positionals: names } = parseArgs({
@@ -20,6 +26,10 @@ const { values: options, positionals: names } = parseArgs({
   options: {
     run: { type: 'boolean' },
     tier: { type: 'string' },
+    changed: { type: 'boolean' },
+    simulations: { type: 'string' },
+    except: { type: 'string', multiple: true, default: [] },
+    list: { type: 'boolean' },
     record: { type: 'boolean' },
     stress: { type: 'boolean' },
     runs: { type: 'string', default: '20' },
@@ -37,6 +47,8 @@ function refuse(message) {
 }
 
 if (!/^[1-9]\d*$/.test(options.runs)) refuse(`--runs must be a positive integer, but is "${options.runs}".`)
+if (![undefined, 'only', 'none'].includes(options.simulations))
+  refuse(`--simulations must be "only" or "none", but is "${options.simulations}".`)
 const shared = { bundle: true, format: 'esm', platform: 'node', target: 'node20', logLevel: 'warning' }
 
 /** The tap plugins that no test uses. Bundled without them, tap loads three times as fast. */
@@ -62,26 +74,50 @@ const withLightTap = {
   },
 }
 
-const files = readdirSync('test', { recursive: true }).map((path) => path.replaceAll('\\', '/'))
-const isNamed = (path, name) =>
-  `/${path}`.includes(`/${name}/`) || ['.test.ts', '.long.test.ts'].some((end) => `/${path}`.endsWith(`/${name}${end}`))
-const tierOf = (path) => (path.endsWith('.long.test.ts') ? 'long' : 'quick')
-let tests = files.filter((path) => path.endsWith('.test.ts'))
-if (names.length > 0) {
-  const unknown = names.find((name) => !tests.some((path) => isNamed(path, name)))
+const files = testFiles()
+const allTests = testNames(files)
+
+function namedTests(wanted) {
+  const unknown = wanted.find((name) => !allTests.some((test) => isNamed(test, name)))
   if (unknown !== undefined)
     refuse(`No tests are in a folder or file "${unknown}" of test/. Name files without ".test.ts".`)
-  tests = tests.filter((path) => names.some((name) => isNamed(path, name)))
-} else if (options.stress) {
-  const advice = 'Name the tests, or the commit before your change with --since.'
-  const changed = changedTests(options.since) ?? refuse(`Git does not know "${options.since ?? 'main'}". ${advice}`)
-  tests = tests.filter((path) => changed.includes(path))
-  if (tests.length === 0) refuse(`No test file has changed. ${advice}`)
+  return allTests.filter((test) => wanted.some((name) => isNamed(test, name)))
 }
-const selected = tests.filter((path) => options.tier === undefined || options.tier === tierOf(path))
-if (selected.length === 0) refuse(`None of the selected tests is in the tier "${options.tier}".`)
+
+function editedTests() {
+  const advice = 'Name the tests, or the commit before your change with --since.'
+  const edited = editedFiles(options.since) ?? refuse(`Git does not know "${options.since ?? 'main'}". ${advice}`)
+  const tests = allTests.filter((test) => edited.includes(`test/${test}.test.ts`))
+  return tests.length > 0 ? tests : refuse(`No test file has changed. ${advice}`)
+}
+
+function testsForChange() {
+  const changed = touchedFiles(options.since)
+  if (changed === undefined) {
+    console.error(`All tests are selected, because Git does not know "${options.since ?? 'main'}".`)
+    return allTests
+  }
+  const { tests, unknown } = affectedTests(allTests, changed)
+  if (unknown !== undefined) console.error(`All tests are selected, because ${unknown} can affect any of them.`)
+  return tests
+}
+
+const excluded = namedTests(options.except)
+const tests = (
+  names.length > 0 ? namedTests(names) : options.stress ? editedTests() : options.changed ? testsForChange() : allTests
+).filter((test) => !excluded.includes(test))
+const isInPart = (test) => options.simulations === undefined || isSimulation(test) === (options.simulations === 'only')
+const selected = tests.filter((test) => isInPart(test) && (options.tier === undefined || options.tier === tierOf(test)))
+const sampleFactors = JSON.parse(readFileSync('test/support/runner/samples.json', 'utf8'))
+const mayBeSampled = options.changed ? allTests : options.tier === 'quick' && options.run ? tests : []
+const samples = mayBeSampled.filter((test) => test in sampleFactors && !selected.includes(test))
+if (selected.length + samples.length === 0) refuse('None of the selected tests matches the options.')
+if (options.list) {
+  await new Promise((resolve) => process.stdout.write(`${selected.join('\n')}\n`, resolve))
+  process.exit()
+}
 // The failed seeds may belong to tests of either tier.
-const repeatsFailedSeeds = options.tier === 'long' && names.length === 0
+const seeded = options.tier !== 'quick' && names.length === 0 && options.run ? tests.filter(isInPart) : []
 // Tests start some fixtures as processes.
 const others = files.filter(
   (path) => path.endsWith('.fixture.ts') || (names.length === 0 && !isRunning && path.endsWith('.bench.ts')),
@@ -102,7 +138,10 @@ await Promise.all([
   }),
   build({
     ...shared,
-    entryPoints: [...(repeatsFailedSeeds ? tests : selected), ...others].map((path) => `test/${path}`),
+    entryPoints: [
+      ...Array.from(new Set([...selected, ...samples, ...seeded]), (test) => `${test}.test.ts`),
+      ...others,
+    ].map((path) => `test/${path}`),
     splitting: true,
     packages: 'external',
     sourcemap: true,
@@ -116,9 +155,9 @@ await stop()
 
 if (isRunning) {
   const runner = await import(pathToFileURL(resolve('dist-test/support/runner/run-tests.fixture.js')).href)
-  const selectedNames = selected.map((path) => path.replace(/\.test\.ts$/, '')).sort()
-  if (options.soak) await runner.soak(selectedNames, Number(options.minutes), Number(options.factor))
-  else if (options.stress) await runner.stress(selectedNames, Number(options.runs))
-  else if (options.record) await runner.record(selectedNames)
-  else await runner.runOnce(selectedNames, repeatsFailedSeeds ? runner.readFailedSeeds() : [])
+  const failedSeeds = runner.readFailedSeeds().filter(({ name }) => seeded.includes(name))
+  if (options.soak) await runner.soak(selected, Number(options.minutes), Number(options.factor))
+  else if (options.stress) await runner.stress(selected, Number(options.runs))
+  else if (options.record) await runner.record(selected, samples)
+  else await runner.runOnce(selected, samples, failedSeeds)
 }

@@ -12,7 +12,7 @@ import { produce } from '../../lib/protocol/schemas/00-produce.ts'
 import { createCluster } from '../../lib/tools/testing/index.ts'
 import { assertRejects } from '../support/assertions.ts'
 import { range } from '../support/range.ts'
-import { chooseSeed, rounds, type Seeded, seeded } from '../support/seed.ts'
+import { chooseSeed, isSample, rounds, type Seeded, seeded } from '../support/seed.ts'
 import { after, numbers, setup } from './producer-setup.ts'
 
 /** Returns an incompressible value that starts with its number. */
@@ -83,7 +83,10 @@ t.test('with random sizes and limits, every record that fits on its own is store
     tooLarge += counts.tooLarge
     splits += counts.rejections - counts.tooLarge
   }
-  t.ok(seeds === 1 || (tooLarge > 0 && splits > 0), `${tooLarge} records were too large; ${splits} batches were split`)
+  t.ok(
+    seeds === 1 || isSample() || (tooLarge > 0 && splits > 0),
+    `${tooLarge} records were too large; ${splits} batches were split`,
+  )
 })
 
 t.test('a backlog of oversized batches causes only a few rejected requests', async (t) => {

@@ -2,7 +2,7 @@
 import t from 'tap'
 import { errorCode, type ErrorName } from '../../lib/common/errors.ts'
 import { produce } from '../../lib/protocol/schemas/00-produce.ts'
-import { chooseSeed, rounds, seeded } from '../support/seed.ts'
+import { chooseSeed, isSample, rounds, seeded } from '../support/seed.ts'
 import { after, numbers, setup, value } from './producer-setup.ts'
 
 const noFaults = (): FaultCounts => ({
@@ -27,8 +27,8 @@ t.test('every record is written once and in order under random faults', async (t
       for (const what of Object.keys(sums) as (keyof FaultCounts)[]) sums[what] += counts[what]
     }
     t.comment(`${timeouts}: ${JSON.stringify(sums)}`)
-    // A single seed may not trigger every kind of fault.
-    if (seeds === 1) continue
+    // A few seeds may not trigger every kind of fault.
+    if (seeds === 1 || isSample()) continue
     const unmet = Object.entries(sums).filter(([, times]) => times === 0)
     t.strictSame(
       unmet.map(([what]) => what),

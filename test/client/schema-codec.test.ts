@@ -1,6 +1,7 @@
 /** `schemaCodec` in producers, consumers and stream programs. */
 import { join } from 'node:path'
 import t from 'tap'
+import { keepingRecords } from '../support/retention.ts'
 import { Consumer, Producer, schemaCodec, ShareConsumer } from '../../lib/client/index.ts'
 import { program } from '../../lib/tools/streams/program.ts'
 import { createCluster } from '../../lib/tools/testing/index.ts'
@@ -9,7 +10,10 @@ import { assertMatch, assertRejects, containing } from '../support/assertions.ts
 import { removeFolder, temporaryFolder } from '../support/node-process.ts'
 import { until } from '../support/waiting.ts'
 
-const cluster = await createCluster({ topics: { orders: {}, jobs: {}, customers: {}, visits: {}, greetings: {} } })
+const cluster = await createCluster({
+  set: keepingRecords(),
+  topics: { orders: {}, jobs: {}, customers: {}, visits: {}, greetings: {} },
+})
 t.teardown(() => cluster.stop())
 const client = { bootstrapServers: cluster.bootstrap }
 

@@ -6,7 +6,7 @@ import { apis } from '../../lib/protocol/apis.ts'
 import { codec } from '../../lib/protocol/codec.ts'
 import { DecodeError, Reader } from '../../lib/protocol/reader.ts'
 import { bytes, type MessageSchema, string } from '../../lib/protocol/schema.ts'
-import { chooseSeed, seeded } from '../support/seed.ts'
+import { chooseSeed, isSample, rounds, seeded } from '../support/seed.ts'
 import { arbitraryMessage } from './arbitrary-message.ts'
 import { plainCodec } from './plain-codec.ts'
 import { type AnyCodec, encode } from './encode.ts'
@@ -40,11 +40,11 @@ t.test('messages of every API and version survive a round trip, and the referenc
       deepStrictEqual(reader.remaining, 0)
       deepStrictEqual(plain.decode(new Reader(bytes)), value)
     })
-    const result = fc.check(property, { seed, numRuns: 30 })
+    const result = fc.check(property, { seed, numRuns: rounds(30) })
     if (result.failed) t.fail(`${name}: ${fc.defaultReportMessage(result)}`, { repeat })
     tried += result.numRuns
   }
-  t.ok(tried >= 30 * 2 * apis.length, `${tried} messages in ${subjects.length} codecs`)
+  t.ok(tried >= rounds(30) * 2 * apis.length, `${tried} messages in ${subjects.length} codecs`)
 })
 
 function outcome(side: AnyCodec, bytes: Buffer): unknown {
@@ -74,9 +74,9 @@ t.test('mutated input yields the same message or DecodeError as the reference in
   for (const { name, schema, version } of subjects) {
     const generated = codec(schema, version)
     const plain = plainCodec(schema, version)
-    for (const value of fc.sample(arbitraryMessage(schema, version), { seed, numRuns: 8 })) {
+    for (const value of fc.sample(arbitraryMessage(schema, version), { seed, numRuns: rounds(8) })) {
       const bytes = encode(generated, value)
-      for (let round = 0; round < 40; round++) {
+      for (let round = 0; round < (isSample() ? 4 : 40); round++) {
         const bad = mutated(bytes, below)
         try {
           const got = outcome(generated, bad)
@@ -89,16 +89,17 @@ t.test('mutated input yields the same message or DecodeError as the reference in
       }
     }
   }
-  t.ok(rejected > 1000, `${rejected} rejected`)
+  t.ok(rejected > rounds(1000), `${rejected} rejected`)
 })
 
-t.test('every truncated message is rejected', async (t) => {
-  for (const { name, schema, version } of subjects) {
-    const [value] = fc.sample(arbitraryMessage(schema, version), { seed, numRuns: 1 })
-    const bytes = encode(codec(schema, version), value)
-    for (let end = 0; end < Math.min(bytes.length, 300); end++) {
-      if (outcome(codec(schema, version), bytes.subarray(0, end)) !== 'DecodeError')
-        t.fail(`${name} cut at ${end}`, { repeat })
+if (!isSample())
+  t.test('every truncated message is rejected', async (t) => {
+    for (const { name, schema, version } of subjects) {
+      const [value] = fc.sample(arbitraryMessage(schema, version), { seed, numRuns: 1 })
+      const bytes = encode(codec(schema, version), value)
+      for (let end = 0; end < Math.min(bytes.length, 300); end++) {
+        if (outcome(codec(schema, version), bytes.subarray(0, end)) !== 'DecodeError')
+          t.fail(`${name} cut at ${end}`, { repeat })
+      }
     }
-  }
-})
+  })

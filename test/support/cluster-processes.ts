@@ -4,6 +4,7 @@
  */
 import { rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { keepingRecords } from './retention.ts'
 import { nodeFlags } from '../../lib/node/start/process/garbage-collection.ts'
 import { systemRandom } from '../../lib/common/system-deps.ts'
 import { metadata } from '../../lib/protocol/schemas/03-metadata.ts'
@@ -268,7 +269,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   const nodes: ClusterNode[] = []
   for (const [i, role] of roles.entries())
     nodes.push(new ClusterNode(i + 1, role, { port: await freePort(), peerPort: await freePort() }, folder, options))
-  const cluster = new ClusterProcesses(folder, nodes, (id) => ({ ...set, ...setOf(id) }))
+  const cluster = new ClusterProcesses(folder, nodes, (id) => keepingRecords({ ...set, ...setOf(id) }))
   await cluster.configure()
   await Promise.all(nodes.map((node) => node.begin()))
   try {

@@ -6,6 +6,7 @@ import { mkdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { makeProgram } from '../../lib/tools/cli/program.ts'
 import { type Child, startChild, stdoutOf } from './children.ts'
+import { checkFlushed, type CommandTrace, traceNode } from './durability/command-trace.ts'
 import { samsa } from './node-process.ts'
 
 /** A command for the command server to run. */
@@ -23,7 +24,9 @@ export interface CommandResult {
   readonly stderr: string
 }
 
-const idle: Child[] = []
+type Server = Child & { readonly trace: CommandTrace }
+
+const idle: Server[] = []
 const { commands } = makeProgram()
 /** Contains a folder for each command that has run in a dedicated process since the tests were built. */
 const known = resolve('dist-test/known-commands')
@@ -34,12 +37,13 @@ function nameOf([first = '', second = '']: readonly string[]): string {
   return group?.commands.some((command) => command.name() === second) === true ? `${first} ${second}` : first
 }
 
-async function startServer(): Promise<Child> {
-  const server = await startChild(process.execPath, [resolve('dist-test/support/command-server.fixture.js')], {
+async function startServer(): Promise<Server> {
+  const trace = traceNode([resolve('dist-test/support/command-server.fixture.js')])
+  const server = await startChild(...trace.command, {
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
   })
   server.process.unref()
-  return server
+  return { ...server, trace }
 }
 
 /**
@@ -70,6 +74,7 @@ export async function runCommand(
     server.process.send(request)
   })
   server.process.channel?.unref()
+  checkFlushed(server.trace, args, result.code, request.cwd)
   idle.push(server)
   return result
 }

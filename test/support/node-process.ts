@@ -7,6 +7,8 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { apiVersions } from '../../lib/protocol/schemas/18-api-versions.ts'
 import { type Child, endWithTest, type Ending, runChild, startChild } from './children.ts'
+import { checkFlushed, traceNode } from './durability/command-trace.ts'
+import { keepingRecords } from './retention.ts'
 import { until } from './waiting.ts'
 import { Wire } from './wire.ts'
 import { freePort } from '../../lib/tools/local-cluster/port-search.ts'
@@ -90,7 +92,7 @@ export async function startNodeProcess(options: NodeOptions = {}): Promise<NodeP
     ...nodeFlags,
     ...(options.nodeArgs ?? []),
     options.program ?? program,
-    ...nodeArguments(dataDir, port, options.set),
+    ...nodeArguments(dataDir, port, keepingRecords(options.set)),
   ]
   const begun = performance.now()
   const child = await startChild(process.execPath, args, { env: { ...process.env, NO_COLOR: '1', ...options.env } })
@@ -118,13 +120,16 @@ export async function startNodeProcess(options: NodeOptions = {}): Promise<NodeP
   }
 }
 
-/** Runs a command of the built program to completion. */
-export function samsa(
+/** Runs a command of the built program to completion, and checks that it has flushed its files. */
+export async function samsa(
   args: readonly string[],
   options: { readonly input?: string; readonly cwd?: string; readonly env?: Readonly<Record<string, string>> } = {},
 ): Promise<Ending & { readonly stdout: string; readonly stderr: string }> {
   const { env, ...rest } = options
-  return runChild(process.execPath, [program, ...args], { ...rest, env: { ...process.env, NO_COLOR: '1', ...env } })
+  const trace = traceNode([program, ...args])
+  const result = await runChild(...trace.command, { ...rest, env: { ...process.env, NO_COLOR: '1', ...env } })
+  checkFlushed(trace, args, result.code, options.cwd)
+  return result
 }
 
 /** Stops the cluster that `samsa up` has started in the subfolder `c`, and removes the folder. */

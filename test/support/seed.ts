@@ -28,9 +28,21 @@ export function chooseSeed(fixed = 1): number {
   return readNumber('SEED') ?? fixed
 }
 
+let sampleFactor: number | undefined
+
+/** Sets the share of its rounds that the next file of a shared process runs, or undefined for all of them. */
+export function setSampleFactor(factor: number | undefined): void {
+  sampleFactor = factor
+}
+
+/** Whether the quick tier is running a few rounds of a long test, which need not reach rare cases or planted bugs. */
+export function isSample(): boolean {
+  return sampleFactor !== undefined
+}
+
 /** Multiplies a number of rounds by `ROUNDS_FACTOR`. The result is at least 1, so a factor of 0 runs a single round. */
 export function rounds(standard: number): number {
-  return Math.max(1, Math.round(standard * (readNumber('ROUNDS_FACTOR') ?? 1)))
+  return Math.max(1, Math.round(standard * (sampleFactor ?? 1) * (readNumber('ROUNDS_FACTOR') ?? 1)))
 }
 
 /** Returns the command that repeats one round of the running test, if each of its rounds has a separate seed. */

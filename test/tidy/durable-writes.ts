@@ -1,9 +1,13 @@
-/** The rule that commands and tools write files through lib/platform/durable-files.ts. */
+/**
+ * The rule that commands and tools write files through lib/platform/durable-files.ts. It also covers the services that
+ * no test traces, but only test/support/durability shows that a flush happens.
+ */
 import type { Rule } from './rules.ts'
 
 /** The files whose writes need no flush, grouped by the reason. */
 const exceptions: Readonly<Record<string, readonly string[]>> = {
   logs: [
+    'lib/node/start/leak-check.ts',
     'lib/node/start/process/log-file.ts',
     'lib/tools/cli/up/copied-cluster.ts',
     'lib/tools/local-chaos/application-processes.ts',
@@ -12,12 +16,12 @@ const exceptions: Readonly<Record<string, readonly string[]>> = {
   'locks, reservations and temporary state': [
     'lib/tools/cli/chaos/run-news.ts',
     'lib/tools/cli/exec/fixture.ts',
-    'lib/tools/local-chaos/node-disks.ts',
     'lib/tools/local-chaos/run-lock.ts',
     'lib/tools/local-cluster/port-reservations.ts',
   ],
   'copies that the caller flushes after it has resumed the nodes': [
     'lib/tools/cli/save/copy-cluster.ts',
+    'lib/tools/local-chaos/node-disks.ts',
     'lib/tools/local-cluster/node-copies.ts',
   ],
 }

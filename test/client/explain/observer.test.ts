@@ -1,5 +1,6 @@
 /** Tests on an in-process cluster that the evidence for `samsa explain group` matches what the clients did. */
 import t from 'tap'
+import { keepingRecords } from '../../support/retention.ts'
 import { openCluster } from '../../../lib/client/api/open-cluster.ts'
 import { GroupObserver } from '../../../lib/client/explain/group-observer.ts'
 import { Admin, Consumer, Producer } from '../../../lib/client/index.ts'
@@ -8,7 +9,10 @@ import { assertMatch } from '../../support/assertions.ts'
 import { range } from '../../support/range.ts'
 import { until } from '../../support/waiting.ts'
 
-const cluster = await createCluster({ topics: { wide: { partitions: 120 }, input: {}, pair: { partitions: 2 } } })
+const cluster = await createCluster({
+  set: keepingRecords(),
+  topics: { wide: { partitions: 120 }, input: {}, pair: { partitions: 2 } },
+})
 const bootstrapServers = cluster.bootstrap
 const admin = new Admin({ bootstrapServers })
 const producer = new Producer({ bootstrapServers })

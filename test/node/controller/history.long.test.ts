@@ -15,7 +15,7 @@ import type { MetadataRecord } from '../../../lib/node/metadata/records.ts'
 import { imageOf, replay } from '../../../lib/node/metadata/replay.ts'
 import { imageProblems, snapshotRecords } from '../../../lib/node/metadata/snapshot.ts'
 import { decodeRecords, encodeRecords } from '../../../lib/node/quorum/record-codec.ts'
-import { chooseSeed, seeded, type Seeded } from '../../support/seed.ts'
+import { chooseSeed, rounds, seeded, type Seeded } from '../../support/seed.ts'
 import { Holders } from './holders.ts'
 import { randomRequest } from './random-request.ts'
 import { complete } from '../../../lib/common/steps.ts'
@@ -164,7 +164,7 @@ t.test('controller invariants hold in random histories', (t) => {
   const random = seeded(seed)
   const kinds = new Map<string, number>()
   const elections = new Map<string, number>()
-  for (let run = 0; run < 40; run++) {
+  for (let run = 0; run < rounds(40); run++) {
     const history = new History(random, run % 8 > 0)
     let step = 0
     try {
@@ -183,6 +183,8 @@ t.test('controller invariants hold in random histories', (t) => {
       .map(([kind, times]) => `${kind} ${times}`)
       .join(', '),
   )
+  t.not(kinds.size, 0, 'requests were decided')
+  if (rounds(40) < 40) return t.end()
   const wanted = [
     'createTopics',
     'deleteTopics',

@@ -1,6 +1,6 @@
 /** Random histories of groups of both protocols (history.ts). */
 import t from 'tap'
-import { chooseSeed, repeatRoundCommand, rounds, seeded } from '../../support/seed.ts'
+import { chooseSeed, isSample, repeatRoundCommand, rounds, seeded } from '../../support/seed.ts'
 import { type Flavour, flavours, History, type Stickiness } from './history.ts'
 
 const seed = chooseSeed()
@@ -33,9 +33,9 @@ t.test(
     for (const [flavour, { stayed, couldStay }] of stickiness)
       t.comment(`${flavour}: ${stayed} of ${couldStay} partitions stayed, of those that could`)
     t.equal(sums.steps, histories * 4 * 120)
-    // A single history covers only one or two flavours, and may have no lost records.
+    // A few histories cover only some flavours, and may have no lost records.
     const needed =
-      histories === 1
+      histories === 1 || isSample()
         ? [sums.steps, sums.records]
         : [...Object.values(sums), ...flavours.map((flavour) => stickiness.get(flavour)?.couldStay ?? 0)]
     t.ok(

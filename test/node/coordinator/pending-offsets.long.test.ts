@@ -6,7 +6,7 @@ import { zeroUuid } from '../../../lib/common/ids.ts'
 import type { TxnOffsetCommitRequest } from '../../../lib/node/coordinator/groups/requests.ts'
 import { assertThrows } from '../../support/assertions.ts'
 import { type Edit, loadMutant } from '../../support/mutation.ts'
-import { chooseSeed, repeatRoundCommand, rounds } from '../../support/seed.ts'
+import { chooseSeed, isSample, repeatRoundCommand, rounds } from '../../support/seed.ts'
 import { runPendingHistory } from './pending-history.ts'
 import { plainHeartbeat, plainJoin, plainTxnCommit } from './plain-requests.ts'
 import { ShardWorld } from './shard-world.ts'
@@ -171,7 +171,7 @@ const bugs: Readonly<Record<string, Edit>> = {
   },
 }
 
-for (const [name, edit] of Object.entries(bugs)) {
+for (const [name, edit] of isSample() ? [] : Object.entries(bugs)) {
   t.test(`the randomized offset tests detect the planted bug: ${name}`, async (t) => {
     const mutant = (await loadMutant(name, [edit], 'test/node/coordinator/pending-history.ts')) as {
       readonly runPendingHistory: typeof runPendingHistory

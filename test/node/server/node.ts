@@ -1,5 +1,6 @@
 /** In-process, in-memory nodes for tests. Each listens on a free port and is stopped when the test ends. */
 import type { Test } from 'tap'
+import { keepingRecords } from '../../support/retention.ts'
 import { assert } from '../../../lib/common/assert.ts'
 import type { BrokerConfigName } from '../../../lib/config/broker-configs.ts'
 import { configOf } from '../../../lib/config/resolve.ts'
@@ -18,7 +19,7 @@ export async function testNode(
 ): Promise<RunningNode & { port: number; wire(): Promise<Wire>; failures: Error[] }> {
   const failures: Error[] = []
   const node = await startNode({
-    config: configOf({ listeners: 'PLAINTEXT://127.0.0.1:0', ...configs }),
+    config: configOf({ listeners: 'PLAINTEXT://127.0.0.1:0', ...keepingRecords(configs) }),
     logger: silentLogger,
     storage: 'memory',
     onFailure: (error) => failures.push(error),

@@ -122,6 +122,25 @@ t.test('a long poll returns the records that it has dropped while waiting', asyn
   t.equal(responses[0].partitions[0].records.length, 10 * batchOf(100_000).length)
 })
 
+t.test('a long poll that waits for more records leaves its memory to other consumers', async (t) => {
+  const { responses: pool } = pools
+  await createTopic(wire, 'polled', 1)
+  await writeBatches(wire, 'polled', 0, batchOf(100_000))
+  pool.set(others, pool.limitBytes)
+  t.teardown(() => pool.set(others, 0))
+  const topics = [{ topic: 'polled', partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 5e6 }] }]
+  const request = { maxWaitMs: 3_600_000, minBytes: 150_000, maxBytes: 5e6, topics }
+  const polling = (await node.wire()).request(fetch, 11, request)
+  await until('the poll waits for memory', () => pool.waitingCount === 1)
+  // The poll's reservation fills the pool again.
+  pool.set(others, pool.limitBytes - 1)
+  await until('the poll holds no memory', () => pool.hasRoom)
+  t.equal((await fetchOnce(wire, 'polled', 0, 0)).batches.length, 1)
+  await writeBatches(wire, 'polled', 0, batchOf(100_000))
+  const [{ errorCode, records }] = (await polling).responses[0].partitions
+  t.strictSame({ errorCode, bytes: records?.length }, { errorCode: 0, bytes: 2 * batchOf(100_000).length })
+})
+
 /** Fills the HTTP pool until it has evicted a client. */
 async function evictOne() {
   const { evictions, limitBytes } = pools.http

@@ -1,6 +1,6 @@
 /** Injects each kind of fault at every disk operation of a few histories. Histories with an even seed migrate. */
 import t from 'tap'
-import { chooseSeed, repeatRoundCommand, rounds } from '../../support/seed.ts'
+import { chooseSeed, isSample, repeatRoundCommand, rounds } from '../../support/seed.ts'
 import { faults, History } from './history.ts'
 
 const [first, count] = [chooseSeed(), rounds(2)]
@@ -22,7 +22,8 @@ for (let seed = first; seed < first + count; seed++) {
     )
     for (const fault of faults) {
       const failures: string[] = []
-      for (let at = 0; at < operations.length && failures.length < 3; at++)
+      const step = isSample() ? Math.ceil(operations.length / 3) : 1
+      for (let at = step >> 1; at < operations.length && failures.length < 3; at += step)
         await new History(seed)
           .run(fault, at)
           .catch((error) => failures.push(`${operations[at]} ${at}: ${error.stack}`))

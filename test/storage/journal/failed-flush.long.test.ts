@@ -12,7 +12,7 @@ import { fileHeaderBytes } from '../../../storage/journal/journal-file.ts'
 import { Journal } from '../../../storage/journal/journal.ts'
 import { assertRejects } from '../../support/assertions.ts'
 import { CachedDisk } from '../../support/page-cache.ts'
-import { chooseSeed, repeatRoundCommand, rounds, seeded, type Seeded } from '../../support/seed.ts'
+import { chooseSeed, isSample, repeatRoundCommand, rounds, seeded, type Seeded } from '../../support/seed.ts'
 import { tinyBatch } from '../../support/tiny-batch.ts'
 import { mortal, mortalFolder, type Process } from '../failing-disk.ts'
 import { appendMetadata, appendOne, immortal, openTestStore, partition, small, tinyLimits } from '../stores.ts'
@@ -313,10 +313,11 @@ t.test(`acknowledged records survive or the loss is reported in ${roundCount} ra
   t.ok(roundCount < 20 || seen.size === 8, 'every kind of event occurred')
 })
 
-t.test('the randomized tests detect a planted bug: startup trusts unsynced data in the page cache', async (t) => {
-  t.intercept(Journal.prototype, 'secure', { value: () => Promise.resolve() })
-  let fault: string | undefined
-  for (let seed = first; fault === undefined && seed < first + roundCount; seed++)
-    fault = await historyOf(seed, new Map())
-  t.ok(roundCount < 20 || fault !== undefined, fault)
-})
+if (!isSample())
+  t.test('the randomized tests detect a planted bug: startup trusts unsynced data in the page cache', async (t) => {
+    t.intercept(Journal.prototype, 'secure', { value: () => Promise.resolve() })
+    let fault: string | undefined
+    for (let seed = first; fault === undefined && seed < first + roundCount; seed++)
+      fault = await historyOf(seed, new Map())
+    t.ok(roundCount < 20 || fault !== undefined, fault)
+  })

@@ -2,11 +2,12 @@
 import t from 'tap'
 import { baseOffset, batchHeaderBytes, nextOffset } from '../../../lib/common/record-batch.ts'
 import type { PartitionLog, Store } from '../../../storage/types.ts'
-import { chooseSeed, rounds, seeded, type Seeded } from '../../support/seed.ts'
+import { chooseSeed, isSample, rounds, seeded, type Seeded } from '../../support/seed.ts'
 import { tinyBatch } from '../../support/tiny-batch.ts'
 import { drain, openTestStore, partition, readAll, small, temporaryDirectory, tinyLimits } from '../stores.ts'
 
 const seed = chooseSeed()
+const steps = isSample() ? 120 : 400
 
 /** The expected state of a log. */
 interface Model {
@@ -294,7 +295,7 @@ async function history(
 }
 
 t.test('an in-memory store behaves like the reference model', async () => {
-  await history(seeded(seed), async (old) => old ?? openTestStore(undefined, { ...small, limits: tinyLimits }), 400)
+  await history(seeded(seed), async (old) => old ?? openTestStore(undefined, { ...small, limits: tinyLimits }), steps)
 })
 
 t.test('an on-disk store behaves like the reference model, across restarts', async (t) => {
@@ -308,7 +309,7 @@ t.test('an on-disk store behaves like the reference model, across restarts', asy
       if (old !== undefined) t.ok(store.closedCleanly, 'closed cleanly')
       return store
     }
-    replacements += await history(seeded(seed + round), reopen, 400)
+    replacements += await history(seeded(seed + round), reopen, steps)
   }
   t.ok(replacements > 0, `${replacements} replacements`)
 })

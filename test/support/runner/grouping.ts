@@ -21,13 +21,16 @@ function isIsolated(path: string, seen = new Set<string>()): boolean {
   return imports.some((file) => isIsolated(file, seen))
 }
 
-/** Returns one run for the quick files of each component, and one run for every other file. */
-export function groupFiles(names: readonly string[]): TestRun[] {
+/** Returns one run for the quick files and the samples of each component, and one run for every other file. */
+export function groupFiles(names: readonly string[], samples: readonly string[] = []): TestRun[] {
   const groups = new Map<string, string[]>()
-  for (const name of names) {
-    const isAlone = name.endsWith('.long') || isIsolated(`test/${name}.test.ts`)
-    const key = isAlone ? name : /^((node|tools)\/)?[^/]+/.exec(name)[0]
+  for (const name of [...names, ...samples]) {
+    const ownKey = samples.includes(name) ? name.replace(/\.long$/, '') : name
+    const isAlone = ownKey.endsWith('.long') || isIsolated(`test/${name}.test.ts`)
+    const key = isAlone ? ownKey : /^((node|tools)\/)?[^/]+/.exec(name)[0]
     groups.set(key, [...(groups.get(key) ?? []), name])
   }
-  return [...groups].map(([name, files]) => (files.length === 1 ? { name: files[0] } : { name, files }))
+  return [...groups].map(([name, files]) =>
+    files.length === 1 && !samples.includes(files[0]) ? { name: files[0] } : { name, files },
+  )
 }

@@ -1,7 +1,8 @@
 /** The entry point of the test runner. bin/build/tests.js selects and builds the files, and then calls one function. */
 import { randomInt } from 'node:crypto'
 import { appendFileSync, readFileSync } from 'node:fs'
-import { isExclusive, runTests, type TestResult, type TestRun } from './test-runs.ts'
+import { isExclusive, isLong, runTests, type TestResult, type TestRun } from './test-runs.ts'
+import { isSimulation } from '../../../bin/build/test-names.js'
 import { range } from '../range.ts'
 import { withBusyProcesses } from './disturbances.ts'
 import { longestFirst, recordDurations } from './durations.ts'
@@ -20,29 +21,31 @@ export function readFailedSeeds(): TestRun[] {
     })
 }
 
-/** Runs each file once, and repeats the runs in `failedSeeds`. */
-export function runOnce(names: readonly string[], failedSeeds: readonly TestRun[]): Promise<TestResult[]> {
-  const runs = longestFirst([...groupFiles(names), ...failedSeeds])
-  // At the start, an exclusive test does not have to wait for others.
-  return runTests([...runs.filter(isExclusive), ...runs.filter((run) => !isExclusive(run))].values())
+/** Runs each file once and a few rounds of each of the `samples`, and repeats the runs in `failedSeeds`. */
+export function runOnce(
+  names: readonly string[],
+  samples: readonly string[],
+  failedSeeds: readonly TestRun[],
+): Promise<TestResult[]> {
+  const runs = longestFirst([...groupFiles(names, samples), ...failedSeeds])
+  // At the start, an exclusive test does not have to wait for others. Quick runs come last, because more of them run
+  // concurrently than long tests tolerate.
+  const rank = (run: TestRun): number => (isExclusive(run) ? 0 : isLong(run) ? 1 : 2)
+  const foreground = runs.filter(({ name }) => !isSimulation(name)).sort((a, b) => rank(a) - rank(b))
+  const background = runs.filter(({ name }) => isSimulation(name)).map((run) => ({ ...run, isBackground: true }))
+  return runTests([foreground, background])
 }
 
 /** Runs each file once, and records how long each run took. */
-export async function record(names: readonly string[]): Promise<void> {
-  recordDurations(await runOnce(names, []))
+export async function record(names: readonly string[], samples: readonly string[]): Promise<void> {
+  recordDurations(await runOnce(names, samples, []))
 }
 
 /** Runs each file `count` times next to busy processes, and with short pauses. */
 export function stress(names: readonly string[], count: number): Promise<TestResult[]> {
   const runs = longestFirst(groupFiles(names)).map((run) => ({ ...run, isPaused: true }))
   process.stdout.write(`Running these files ${count} times under load: ${names.join(', ')}\n`)
-  return withBusyProcesses(() =>
-    runTests(
-      range(count)
-        .flatMap(() => runs)
-        .values(),
-    ),
-  )
+  return withBusyProcesses(() => runTests([range(count).flatMap(() => runs)]))
 }
 
 /** Runs the randomized tests among `names` in turn with new seeds until the time is up, and records failing seeds. */
@@ -54,7 +57,7 @@ export function soak(names: readonly string[], minutes: number, factor: number):
     for (let index = randomInt(randomized.length); performance.now() < deadline; index++)
       yield { name: randomized[index % randomized.length] ?? '', variation: { seed: randomInt(2 ** 30), factor } }
   }
-  return runTests(draw(), ({ name, variation }) => {
+  return runTests([draw()], ({ name, variation }) => {
     appendFileSync(failedSeedsPath, `${name} ${variation?.seed} ${factor}\n`)
     process.stdout.write(`Added the seed to ${failedSeedsPath}. Commit it together with the fix.\n`)
   })

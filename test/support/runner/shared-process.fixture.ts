@@ -4,6 +4,8 @@ import { syncBuiltinESMExports } from 'node:module'
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import t, { setRoot } from 'tap'
+import { setSampleFactor } from '../seed.ts'
+import samples from './samples.json' with { type: 'json' }
 
 // Newer versions of Node.js throw when they collect an open file handle, in whichever test is running by then. The
 // handles are therefore kept, and a leak always fails the run and names its file.
@@ -27,6 +29,8 @@ for (const name of process.argv.slice(2)) {
   let file
   await root.test(name, async (test) => {
     setRoot((file = test))
+    // A long file shares a process only as a sample.
+    setSampleFactor(samples[name])
     // A randomized test derives the command that repeats it from this argument.
     process.argv[1] = resolve(`dist-test/${name}.test.js`)
     await import(pathToFileURL(process.argv[1]).href)

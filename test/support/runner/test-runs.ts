@@ -2,13 +2,15 @@
  * Runs test files from dist-test/ in separate processes. The `tap` command is not used because it loads hooks
  * into every process that a test starts, which triples the CPU time of that process.
  */
-import { spawn } from 'node:child_process'
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { SourceMap, type SourceMapPayload } from 'node:module'
 import { availableParallelism } from 'node:os'
 import { dirname, relative, resolve } from 'node:path'
 import { extractFailures, failedTopLevelTests, summarize, type TapSummary } from './tap-output.ts'
 import { pauseRepeatedly } from './disturbances.ts'
+import { startChild } from '../children.ts'
+import { lowerPriority } from './priority.ts'
+import { takeViolations } from './violations.ts'
 
 /** One process that runs a test file, or several. */
 export interface TestRun {
@@ -18,6 +20,8 @@ export interface TestRun {
   readonly files?: readonly string[]
   /** Whether the process is paused at random times. */
   readonly isPaused?: boolean
+  /** Whether the process gets only the CPU time that other tests leave. */
+  readonly isBackground?: boolean
   /** Replaces the fixed seed and multiplies the round counts; see seed.ts. */
   readonly variation?: { readonly seed: number; readonly factor: number }
 }
@@ -31,17 +35,26 @@ export interface TestResult extends TestRun, TapSummary {
 
 /** Only ends a run that hangs, so it is several times the longest run on a busy machine. */
 const timeoutSeconds = 1200
+/** A background run may get almost no CPU time until all other tests have ended. */
+const backgroundTimeoutSeconds = 4800
+/** Simulations create many short-lived objects, and helper threads for their collection only add CPU time. */
+const backgroundFlags = ['--min-semi-space-size=64', '--max-semi-space-size=64', '--single-threaded-gc']
 const resultsPath = 'dist-test/results.tap'
+let runCount = 0
+
+/** Whether a run belongs to the long tier. */
+export const isLong = ({ name }: TestRun): boolean => name.endsWith('.long')
 
 /**
  * Returns how many files may run concurrently. That is more than the cores, because tests of clusters spend about half
- * of their time waiting. Long tests get a lower limit, because many of them start several processes.
+ * of their time waiting. Long tests get a lower limit, because many of them start several processes. Simulations
+ * never wait.
  */
-const jobsWith = ({ name }: TestRun): number =>
-  Math.min(12, Math.ceil((name.endsWith('.long') ? 1.5 : 2) * availableParallelism()))
+const jobsWith = (run: TestRun): number =>
+  Math.min(12, Math.ceil((run.isBackground ? 1 : isLong(run) ? 1.5 : 2) * availableParallelism()))
 
 /**
- * Whether a test must run while no other test does. The mixed workload is a constant load that can need most of two
+ * Whether a test must run alone in its queue. The mixed workload is a constant load that can need most of two
  * cores, so its cluster might never catch up next to another test.
  */
 export const isExclusive = ({ name }: TestRun): boolean => name === 'tools/cli/chaos/mixed.long'
@@ -74,22 +87,33 @@ async function execute({
   files,
   variation,
   isPaused,
+  isBackground = false,
 }: TestRun): Promise<{ output: string; exitCode: number | null }> {
-  const limitSeconds = timeoutSeconds * Math.max(1, variation?.factor ?? Number(process.env['ROUNDS_FACTOR'] ?? 1))
+  const limitSeconds =
+    (isBackground ? backgroundTimeoutSeconds : timeoutSeconds) *
+    Math.max(1, variation?.factor ?? Number(process.env['ROUNDS_FACTOR'] ?? 1))
   const args = files ? ['dist-test/support/runner/shared-process.fixture.js', ...files] : [`dist-test/${name}.test.js`]
-  const child = spawn(process.execPath, args, {
-    stdio: ['ignore', 'pipe', 'pipe'],
-    env: {
-      ...environment,
-      SAMSA_POISON_BUFFERS: '1',
-      // No test may reach a cluster in the developer's own profiles.
-      SAMSA_PROFILE: undefined,
-      SAMSA_PROFILES_FILE: 'dist-test/no-profiles.json',
-      ...(variation && { SEED: String(variation.seed), ROUNDS_FACTOR: String(variation.factor) }),
-      TAP_TIMEOUT: String(limitSeconds),
-      NPM_CA_CERTS: certificates,
+  const violationsPath = resolve(`dist-test/violations-${process.pid}-${runCount++}`)
+  const { process: child, ended } = await startChild(
+    process.execPath,
+    [...(isBackground ? backgroundFlags : []), ...args],
+    {
+      detached: isBackground && process.platform === 'linux',
+      stdio: ['ignore', 'pipe', 'pipe'],
+      env: {
+        ...environment,
+        SAMSA_POISON_BUFFERS: '1',
+        SAMSA_VIOLATIONS_FILE: violationsPath,
+        // No test may reach a cluster in the developer's own profiles.
+        SAMSA_PROFILE: undefined,
+        SAMSA_PROFILES_FILE: 'dist-test/no-profiles.json',
+        ...(variation && { SEED: String(variation.seed), ROUNDS_FACTOR: String(variation.factor) }),
+        TAP_TIMEOUT: String(limitSeconds),
+        NPM_CA_CERTS: certificates,
+      },
     },
-  })
+  )
+  if (isBackground) lowerPriority(child.pid)
   if (isPaused) void pauseRepeatedly(child)
   const chunks: Buffer[] = []
   child.stdout.on('data', (chunk: Buffer) => chunks.push(chunk))
@@ -97,9 +121,13 @@ async function execute({
   // tap's own timeout cannot stop a process that is in an endless loop.
   const timer = setTimeout(() => child.kill('SIGKILL'), (limitSeconds + 10) * 1000)
   child.stdout.on('data', () => timer.refresh())
-  const exitCode = await new Promise<number | null>((resolve) => child.once('close', resolve))
+  const { code } = await ended
   clearTimeout(timer)
-  return { output: Buffer.concat(chunks).toString('utf8'), exitCode }
+  const violations = takeViolations(violationsPath).map((text) => `not ok 0 - ${text.replaceAll(/\s+/g, ' ')}\n`)
+  return {
+    output: Buffer.concat(chunks).toString('utf8') + violations.join(''),
+    exitCode: violations.length > 0 ? 1 : code,
+  }
 }
 
 async function runAndReport(run: TestRun): Promise<TestResult> {
@@ -137,26 +165,33 @@ function printSummary(results: readonly TestResult[]): void {
   process.stdout.write(`\n${[...new Set(skips), ...failures, cases, counts].join('')}`)
 }
 
-/** Executes the runs concurrently, prints a summary, and sets the exit code of this process. */
-export async function runTests(
-  runs: IterableIterator<TestRun>,
-  onFailure?: (run: TestRun) => void,
-): Promise<TestResult[]> {
-  writeFileSync(resultsPath, 'TAP version 14\n')
-  const results: TestResult[] = []
+async function runQueue(runs: Iterable<TestRun>, onResult: (result: TestResult) => void): Promise<void> {
   const running = new Set<Promise<void>>()
   for (const run of runs) {
     if (isExclusive(run)) await Promise.all(running)
     const job = runAndReport(run).then((result) => {
       running.delete(job)
-      results.push(result)
-      if (result.failed > 0) onFailure?.(run)
+      onResult(result)
     })
     running.add(job)
     if (isExclusive(run)) await job
     while (running.size >= jobsWith(run)) await Promise.race(running)
   }
   await Promise.all(running)
+}
+
+/** Executes independent queues of runs, prints a summary, and sets the exit code of this process. */
+export async function runTests(
+  queues: readonly Iterable<TestRun>[],
+  onFailure?: (run: TestRun) => void,
+): Promise<TestResult[]> {
+  writeFileSync(resultsPath, 'TAP version 14\n')
+  const results: TestResult[] = []
+  const onResult = (result: TestResult): void => {
+    results.push(result)
+    if (result.failed > 0) onFailure?.(result)
+  }
+  await Promise.all(queues.map((runs) => runQueue(runs, onResult)))
   appendFileSync(resultsPath, `1..${results.length}\n`)
   printSummary(results)
   process.exitCode = results.length > 0 && results.every(({ failed }) => failed === 0) ? 0 : 1

@@ -5,12 +5,12 @@ import type { Expectation } from '../../../lib/tools/chaos/core/application/even
 import { parseApplicationEvent } from '../../../lib/tools/chaos/core/application/events.ts'
 import { findingLines, totalsText } from '../../../lib/tools/chaos/core/application/text.ts'
 import { assertMatch } from '../../support/assertions.ts'
-import { chooseSeed } from '../../support/seed.ts'
+import { chooseSeed, isSample, rounds } from '../../support/seed.ts'
 import { eventsOf, type Manner, verdictOn } from './model-application.ts'
 
 const seed = chooseSeed()
 const again = `SEED=${seed}`
-const tries = 30
+const tries = rounds(30)
 /** The number of histories used to measure the detection rate. */
 const sampleSize = 500
 
@@ -41,6 +41,7 @@ t.test('each application bug fails the check, and only its actual cause is repor
       // All other findings are for records whose cause is unknown.
       for (const each of findings.slice(1)) t.equal(each.cause, null, `${manner}, seed ${one}: ${again}`)
     }
+    if (isSample()) continue
     // The seeds are fixed, because in a few histories no kill exposes the mistake, and 30 histories are too few to
     // measure a rate.
     const red = Array.from({ length: sampleSize }, (_, one) => verdictOn(manner, expect, one)).filter(

@@ -21,7 +21,7 @@ let folder: string
 
 t.before(async () => {
   folder = await temporaryFolder()
-  node = await startNodeProcess({ dataDir: join(folder, 'data'), set: { 'log.retention.ms': -1 } })
+  node = await startNodeProcess({ dataDir: join(folder, 'data') })
 })
 
 t.teardown(async () => {

@@ -5,7 +5,7 @@ import { program } from '../../../lib/tools/streams/program.ts'
 import { trial } from '../../../lib/tools/streams/trial.ts'
 import { type Edit, loadMutant } from '../../support/mutation.ts'
 import { range } from '../../support/range.ts'
-import { chooseSeed, repeatRoundCommand, rounds, seeded } from '../../support/seed.ts'
+import { chooseSeed, isSample, repeatRoundCommand, rounds, seeded } from '../../support/seed.ts'
 import { findMismatch } from './history.ts'
 
 t.test('random programs produce the same results as a reference computation', (t) => {
@@ -176,18 +176,23 @@ const bugs: Readonly<Record<string, Edit>> = {
   },
 }
 
-t.test('the random programs detect every planted bug', async (t) => {
-  for (const [title, edit] of Object.entries(bugs)) {
-    const { findMismatch: findMutantMismatch } = (await loadMutant(title, [edit], 'test/tools/streams/history.ts')) as {
-      readonly findMismatch: typeof findMismatch
-    }
-    const isFound = range(400).some((seed) => {
-      try {
-        return findMutantMismatch(seed) !== undefined
-      } catch {
-        return true
+if (!isSample())
+  t.test('the random programs detect every planted bug', async (t) => {
+    for (const [title, edit] of Object.entries(bugs)) {
+      const { findMismatch: findMutantMismatch } = (await loadMutant(
+        title,
+        [edit],
+        'test/tools/streams/history.ts',
+      )) as {
+        readonly findMismatch: typeof findMismatch
       }
-    })
-    t.ok(isFound, title)
-  }
-})
+      const isFound = range(400).some((seed) => {
+        try {
+          return findMutantMismatch(seed) !== undefined
+        } catch {
+          return true
+        }
+      })
+      t.ok(isFound, title)
+    }
+  })

@@ -111,7 +111,8 @@ t.test('partitions can be described page by page', async (t) => {
 })
 
 t.test('configs are described with their values and sources, and invalid requests get errors', async (t) => {
-  const { wire } = await connectedNode(t)
+  // With any retention config, a test node keeps the default retention time.
+  const wire = await (await testNode(t, { 'log.retention.check.interval.ms': '60000' })).wire()
   await createTopic(wire, 'c', 1, [{ name: 'retention.ms', value: '1234' }])
   const describe = async (resourceType: number, resourceName: string, configurationKeys: string[] | null) =>
     (
