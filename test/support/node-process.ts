@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { apiVersions } from '../../lib/protocol/schemas/18-api-versions.ts'
 import { type Child, endWithTest, type Ending, runChild, startChild } from './children.ts'
-import { checkFlushed, traceNode } from './durability/command-trace.ts'
+import { checkFlushed, traceNode, withoutTracerOutput } from './durability/command-trace.ts'
 import { keepingRecords } from './retention.ts'
 import { until } from './waiting.ts'
 import { Wire } from './wire.ts'
@@ -129,7 +129,7 @@ export async function samsa(
   const trace = traceNode([program, ...args])
   const result = await runChild(...trace.command, { ...rest, env: { ...process.env, NO_COLOR: '1', ...env } })
   checkFlushed(trace, args, result.code, options.cwd)
-  return result
+  return { ...result, stderr: withoutTracerOutput(result.stderr) }
 }
 
 /** Stops the cluster that `samsa up` has started in the subfolder `c`, and removes the folder. */

@@ -1,6 +1,6 @@
 /**
  * Checks that stopped nodes have returned all reservations and pooled buffers. Only Samsa's own test runner enables the
- * check. It runs when the event loop is empty, so nothing can be in flight, and it never runs in a killed process.
+ * check. It runs when the event loop is empty, so no I/O can be in flight, and it never runs in a killed process.
  */
 import { appendFileSync } from 'node:fs'
 import { observeLoans, poisonReleasedBuffers } from '../../common/buffer-pool.ts'
@@ -34,8 +34,13 @@ function recordLoan(bytes: number): (() => void) | undefined {
   return () => loans.delete(loan)
 }
 
+function hasRequests({ requests }: Pools): boolean {
+  return requests.heldBytes > 0
+}
+
 function report(path: string): void {
-  if (runningNodes > 0) return
+  // A request may still wait for a timer that does not keep the process alive, and it still owns its memory.
+  if (runningNodes > 0 || busyPools.some(hasRequests)) return
   const leaks = [
     ...busyPools.splice(0).flatMap(describeReservations),
     ...Array.from(loans, ({ description }) => description),
@@ -58,6 +63,6 @@ export function watchForLeaks(pools: Pools): () => void {
   }
   return () => {
     runningNodes--
-    if (describeReservations(pools).length > 0) busyPools.push(pools)
+    if (hasRequests(pools) || describeReservations(pools).length > 0) busyPools.push(pools)
   }
 }

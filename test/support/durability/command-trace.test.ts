@@ -28,7 +28,7 @@ const cases = {
   'removed file': ["await write('@/a'); remove('@/a')"],
 }
 
-t.test('reports exactly the files that a power loss could damage', { skip: withoutStrace() }, async (t) => {
+t.test('reports exactly the files that a power loss could corrupt', { skip: withoutStrace() }, async (t) => {
   const cwd = realpathSync(await temporaryFolder())
   t.teardown(() => removeFolder(cwd))
   symlinkSync('.', join(cwd, 'link'))

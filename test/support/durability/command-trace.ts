@@ -82,6 +82,11 @@ export function traceNode(args: readonly string[]): CommandTrace {
   }
 }
 
+/** Removes the tracer's own warnings, which share the command's stderr. */
+export function withoutTracerOutput(stderr: string): string {
+  return stderr.replaceAll(/^\/\S*\/strace: .*\n/gm, '')
+}
+
 /** Fails the test run if the command that has just ended has succeeded with unflushed files. */
 export function checkFlushed(trace: CommandTrace, args: readonly string[], code: number | null, cwd?: string): void {
   const unflushed = trace.takeUnflushed(cwd)

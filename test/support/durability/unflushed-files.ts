@@ -1,4 +1,4 @@
-/** Finds the files that a power loss could damage, from the output of `strace` with the options in `traceOptions`. */
+/** Finds the files that a power loss could corrupt, from the output of `strace` with the options in `traceOptions`. */
 import { dirname, resolve } from 'node:path/posix'
 
 const writes = ['write', 'writev', 'pwrite64', 'pwritev', 'pwritev2', 'ftruncate', 'sendfile']
@@ -60,7 +60,7 @@ export function unflushedFiles(trace: string, locate: (path: string) => string):
       const path = descriptors.at(-1) ?? ''
       // A store recovers from unflushed writes by design, which test/storage/crash-points checks. Only LevelDB itself
       // opens its lock for reading and writing, so a copy of a store is not exempt.
-      if (path.endsWith('/index/LOCK') && line.includes('O_RDWR')) stores.add(dirname(dirname(path)))
+      if (path.endsWith('/LOCK') && line.includes('O_RDWR')) stores.add(path.replace(/(\/index)?\/LOCK$/, ''))
       write(path)
       if (line.includes('O_CREAT')) names.add(path)
     } else if (renames.includes(call)) {

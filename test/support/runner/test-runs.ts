@@ -46,9 +46,9 @@ let runCount = 0
 export const isLong = ({ name }: TestRun): boolean => name.endsWith('.long')
 
 /**
- * Returns how many files may run concurrently. That is more than the cores, because tests of clusters spend about half
- * of their time waiting. Long tests get a lower limit, because many of them start several processes. Simulations
- * never wait.
+ * Returns how many files may run concurrently. That is more than the cores, because tests of clusters spend about
+ * half of their time waiting. Long tests get a lower limit, because many of them start several processes.
+ * Simulations never wait.
  */
 const jobsWith = (run: TestRun): number =>
   Math.min(12, Math.ceil((run.isBackground ? 1 : isLong(run) ? 1.5 : 2) * availableParallelism()))
