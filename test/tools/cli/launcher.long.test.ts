@@ -51,12 +51,18 @@ t.test('the compile cache is used only if it is intact and matches the source fi
 
   assertMatch(t, await run('--help'), works)
   const names = await readdir(compiled)
-  const sourceOf = (name: string): string => join(folder, 'bin', name.replace(/-\d+$/, '.js'))
+  const sourceOf = (name: string): string => join(folder, 'bin', name.replace(/-v\d+\..*$/, '.js'))
   const help = names.find((name) => readFileSync(sourceOf(name), 'utf8').includes('Run a cluster')) ?? ''
   const cache = join(compiled, help)
   const { ino } = await stat(cache)
   assertMatch(t, await run('--help'), works)
   t.equal((await stat(cache)).ino, ino, 'V8 has accepted it')
+
+  const otherRelease = join(folder, 'other-release.cjs')
+  await writeFile(otherRelease, "Object.defineProperty(process, 'version', { value: `${process.version}0` })")
+  await runChild(process.execPath, ['-r', otherRelease, join(folder, 'bin/samsa.js'), '--help'])
+  const copies = (await readdir(compiled)).filter((name) => sourceOf(name) === sourceOf(help))
+  t.equal(copies.length, 2, 'another release of Node.js with the same V8 has its own cache')
 
   const intact = await readFile(cache)
   for (const damaged of [Buffer.from(intact).fill(0, 4096, 65_536), intact.subarray(0, 4096), Buffer.alloc(0)]) {
