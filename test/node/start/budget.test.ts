@@ -195,3 +195,21 @@ t.test('a large budget keeps the earlier defaults, and an explicit config replac
   t.strictSame(sharesOf({ 'samsa.memory.bytes': 256 }), [8, 4, 4])
   t.strictSame(sharesOf({ 'samsa.memory.bytes': 256, ...explicit }), [90, 16, 70])
 })
+
+t.test('a node that stops in the middle of HTTP reads releases their memory', async (t) => {
+  const instance = { name: 'c', 'auto.offset.reset': 'earliest', 'auto.commit.enable': 'false' }
+  const call = (method, path, body) => ask(method, `/consumers/last${path}`, body, restHeaders)
+  await call('POST', '', instance)
+  await call('POST', '/instances/c/assignments', { partitions: [{ topic: 'large', partition: 0 }] })
+  await until('the consumer has records', async () => (await call('GET', '/instances/c/records')).json.length > 0)
+  for (const topic of ['large', 'small']) {
+    const socket = connect(httpPort, '127.0.0.1').on('error', () => undefined)
+    t.teardown(() => socket.destroy())
+    socket.write(stalledRequests.reading.replace('large', topic))
+    await until('the response begins', () => socket.bytesRead > 0)
+  }
+  await until('the readers hold memory', () => pools.http.usedBytes > 0)
+  await node.stop()
+  await until('all memory is released', () => pools.http.usedBytes + pools.responses.usedBytes === 0)
+  t.equal(pools.http.waitingCount, 0)
+})
