@@ -197,6 +197,8 @@ t.test('other package managers install the package without errors or warnings', 
     const warnings = `${added.stdout}\n${added.stderr}`
       .split('\n')
       .filter((line) => /(?<!process-)\b(warn(ing)?|ignored)\b(?! No license| ESM)/i.test(line))
+      // These warnings are about the speed of the network, and about this test's pins of bundled packages.
+      .filter((line) => !/Request took|download average speed|overrides? matched no dependency/.test(line))
     t.strictSame(warnings, [], `${name} prints no warnings`)
     const tested = isYarn4 ? await run('node', 't.mjs') : await runChild(process.execPath, ['t.mjs'], { cwd: project })
     assertMatch(t, tested, { code: 0, stdout: '3 nodes: lz4 snappy zstd\n' }, `a test of ${name}'s user passes`)
