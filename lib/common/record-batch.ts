@@ -275,8 +275,15 @@ export function withoutRecords(batch: Buffer): Buffer {
 }
 
 /** Copies a batch with other records, encoded in its codec. The offsets in the header stay, as after compaction. */
-export function withRecords(batch: Buffer, records: Buffer, count: number): Buffer {
-  const copy = Buffer.concat([batch.subarray(0, batchHeaderBytes), records])
+export function withRecords(
+  batch: Buffer,
+  records: Buffer,
+  count: number,
+  allocate = (bytes: number): Buffer => Buffer.allocUnsafe(bytes),
+): Buffer {
+  const copy = allocate(batchHeaderBytes + records.length)
+  batch.copy(copy, 0, 0, batchHeaderBytes)
+  copy.set(records, batchHeaderBytes)
   copy.writeInt32BE(copy.length - batchOverheadBytes, 8)
   copy.writeInt32BE(count, 57)
   rewriteCrc(copy)

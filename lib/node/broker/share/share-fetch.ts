@@ -1,5 +1,4 @@
 /** One ShareFetch. It acquires records from the partitions of its session, and waits if there are none. */
-import { retain } from '../../../common/buffer-pool.ts'
 import type { Clock, Timer } from '../../../common/deps.ts'
 import type { ErrorName } from '../../../common/errors.ts'
 import type { TopicPartition } from '../../../common/ids.ts'
@@ -208,7 +207,6 @@ class ShareFetch implements Waiter {
     const { acquired = [], isIsolated = false } = share.acquire(this.#session.memberId, request) ?? {}
     if (acquired.length === 0) return
     const records = acquiredBatches(batches, acquired)
-    records.forEach(retain)
     this.#results.push({ topicPartition: share.partition.topicPartition, error: 'NONE', records, acquired })
     this.#remainingBytes -= records.reduce((sum, { length }) => sum + length, 0)
     this.#remainingRecords -= isIsolated ? Infinity : acquired.reduce((sum, range) => sum + lengthOf(range), 0)

@@ -1,5 +1,5 @@
 /** Reads a partition's log for one share group, and selects the bytes that a member has acquired. */
-import { release } from '../../../common/buffer-pool.ts'
+import { release, retain, takeBuffer } from '../../../common/buffer-pool.ts'
 import type { Offset } from '../../../common/ids.ts'
 import * as recordBatch from '../../../common/record-batch.ts'
 import type { LogBatch } from '../../coordinator/share/delivery/acquisition.ts'
@@ -92,7 +92,7 @@ export function releaseRead(read: ShareRead | undefined): void {
   for (const { bytes } of read?.batches ?? []) release(bytes)
 }
 
-/** Returns the batches that contain acquired offsets. `acquired` is in ascending order. */
+/** Returns the batches that contain acquired offsets, each with a new reference. `acquired` is in ascending order. */
 export function acquiredBatches(batches: readonly ReadBatch[], acquired: readonly OffsetRange[]): Buffer[] {
   const selected: Buffer[] = []
   const lastAcquired = acquired.at(-1)?.lastOffset ?? -1
@@ -100,7 +100,10 @@ export function acquiredBatches(batches: readonly ReadBatch[], acquired: readonl
   for (const batch of batches) {
     while ((acquired[index]?.lastOffset ?? Infinity) < batch.firstOffset) index++
     const firstOffset = acquired[index]?.firstOffset ?? Infinity
-    if (firstOffset <= batch.lastOffset) selected.push(trimmed(batch, { firstOffset, lastOffset: lastAcquired }))
+    if (firstOffset > batch.lastOffset) continue
+    const bytes = trimmed(batch, { firstOffset, lastOffset: lastAcquired })
+    if (bytes === batch.bytes) retain(bytes)
+    selected.push(bytes)
   }
   return selected
 }
@@ -121,5 +124,5 @@ function trimmed({ bytes, firstOffset, lastOffset }: ReadBatch, wanted: OffsetRa
     else count++
     end = cursor.end
   }
-  return count === 0 ? bytes : recordBatch.withRecords(bytes, section.subarray(start, end), count)
+  return count === 0 ? bytes : recordBatch.withRecords(bytes, section.subarray(start, end), count, takeBuffer)
 }

@@ -30,11 +30,14 @@ async function startNodes(t: Test) {
       'controller.listener.names': 'CONTROLLER',
       'controller.quorum.bootstrap.servers': id === 1 ? '' : `127.0.0.1:${controllerPort}`,
       'log.dirs': join(folder, `node-${id}`),
+      'log.retention.ms': '-1',
       'chaos.enabled': 'true',
       'samsa.http.listener': `http://127.0.0.1:${await freePort()}`,
     }
     const child = await startChild(process.execPath, [fixture, JSON.stringify(configs), clusterId], {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+      // The calls of the leak check must not count.
+      env: { ...process.env, SAMSA_VIOLATIONS_FILE: undefined },
     })
     t.teardown(() => (child.process.kill('SIGKILL'), child.ended))
     const next = async () => {
