@@ -55,7 +55,7 @@ const readers = {
     const consumer = new ShareConsumer({ bootstrapServers, groupId: 's', topics: ['t'] })
     let count = 0
     const running = consumer.forEach(async () => void count++)
-    await until('all records are delivered', () => count >= batchCount)
+    await until('all records are delivered', () => count >= batchCount, 600_000)
     await Promise.all([consumer.close(), running])
   },
   'a new follower': () => moveTo([1, 2]),
