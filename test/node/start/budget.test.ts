@@ -122,6 +122,25 @@ t.test('a long poll returns the records that it has dropped while waiting', asyn
   t.equal(responses[0].partitions[0].records.length, 10 * batchOf(100_000).length)
 })
 
+t.test('a long poll that waits for more records leaves its memory to other consumers', async (t) => {
+  const { responses: pool } = pools
+  await createTopic(wire, 'polled', 1)
+  await writeBatches(wire, 'polled', 0, batchOf(100_000))
+  pool.set(others, pool.limitBytes)
+  t.teardown(() => pool.set(others, 0))
+  const topics = [{ topic: 'polled', partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 5e6 }] }]
+  const request = { maxWaitMs: 3_600_000, minBytes: 150_000, maxBytes: 5e6, topics }
+  const polling = (await node.wire()).request(fetch, 11, request)
+  await until('the poll waits for memory', () => pool.waitingCount === 1)
+  // The poll's reservation fills the pool again.
+  pool.set(others, pool.limitBytes - 1)
+  await until('the poll holds no memory', () => pool.hasRoom)
+  t.equal((await fetchOnce(wire, 'polled', 0, 0)).batches.length, 1)
+  await writeBatches(wire, 'polled', 0, batchOf(100_000))
+  const [{ errorCode, records }] = (await polling).responses[0].partitions
+  t.strictSame({ errorCode, bytes: records?.length }, { errorCode: 0, bytes: 2 * batchOf(100_000).length })
+})
+
 /** Fills the HTTP pool until it has evicted a client. */
 async function evictOne() {
   const { evictions, limitBytes } = pools.http
@@ -175,4 +194,22 @@ t.test('a large budget keeps the earlier defaults, and an explicit config replac
   t.strictSame(sharesOf({ 'samsa.memory.bytes': 4096 }), [125, 16, 128])
   t.strictSame(sharesOf({ 'samsa.memory.bytes': 256 }), [8, 4, 4])
   t.strictSame(sharesOf({ 'samsa.memory.bytes': 256, ...explicit }), [90, 16, 70])
+})
+
+t.test('a node that stops in the middle of HTTP reads releases their memory', async (t) => {
+  const instance = { name: 'c', 'auto.offset.reset': 'earliest', 'auto.commit.enable': 'false' }
+  const call = (method, path, body) => ask(method, `/consumers/last${path}`, body, restHeaders)
+  await call('POST', '', instance)
+  await call('POST', '/instances/c/assignments', { partitions: [{ topic: 'large', partition: 0 }] })
+  await until('the consumer has records', async () => (await call('GET', '/instances/c/records')).json.length > 0)
+  for (const topic of ['large', 'small']) {
+    const socket = connect(httpPort, '127.0.0.1').on('error', () => undefined)
+    t.teardown(() => socket.destroy())
+    socket.write(stalledRequests.reading.replace('large', topic))
+    await until('the response begins', () => socket.bytesRead > 0)
+  }
+  await until('the readers hold memory', () => pools.http.usedBytes > 0)
+  await node.stop()
+  await until('all memory is released', () => pools.http.usedBytes + pools.responses.usedBytes === 0)
+  t.equal(pools.http.waitingCount, 0)
 })

@@ -4,8 +4,9 @@ import type { ErrorName } from '../../../common/errors.ts'
 import type { TopicPartition } from '../../../common/ids.ts'
 import { lengthOf } from '../../coordinator/share/state/share-state.ts'
 import { StorageError } from '../../../../storage/types.ts'
+import { assertMayWait } from '../fetch/read-memory.ts'
 import type { SessionPartition, ShareSession } from './sessions.ts'
-import { acquiredBatches, type ShareRead } from './share-log.ts'
+import { acquiredBatches, releaseRead, type ShareRead } from './share-log.ts'
 import type { SharePartition, Waiter } from './share-partition.ts'
 import type { FetchedPartition, FetchLimits } from './types.ts'
 
@@ -21,7 +22,7 @@ export function withoutRecords(topicPartition: TopicPartition, error: ErrorName)
   return { topicPartition, error, records: [], acquired: [] }
 }
 
-/** Resolves with the partitions that have records or an error. Rejects only on an internal bug. */
+/** Resolves with the partitions that have an error, or records that the caller must release. Rejects only on a bug. */
 export function shareFetch(
   session: ShareSession,
   partitions: readonly SessionPartition[],
@@ -130,6 +131,7 @@ class ShareFetch implements Waiter {
       const pending = this.#read(share, this.#remainingRecords, this.#remainingBytes)
       const read = pending instanceof Promise ? await pending : pending
       if (read !== undefined && !this.#hasEnded()) this.#acquire(share, read)
+      releaseRead(read)
     }
     if (this.#hasEnded()) return
     const mustBeAlone = this.#limits.concurrency === 'shared' && shares.some(({ hasSuspect }) => hasSuspect)
@@ -138,6 +140,7 @@ class ShareFetch implements Waiter {
     const hasChanged = this.#phase === 'again'
     this.#phase = 'waiting'
     if (hasChanged) this.retry()
+    else assertMayWait(memory)
   }
 
   /** Returns the open share partition and watches it, or records the partition's error. */
@@ -159,6 +162,7 @@ class ShareFetch implements Waiter {
     let missingBytes = Math.min(this.#limits.minBytes, this.#remainingBytes)
     for (const share of shares) {
       const read = await this.#read(share, Infinity, missingBytes)
+      releaseRead(read)
       missingBytes -= read?.sizeBytes ?? 0
       if (missingBytes <= 0 || read?.hasMore === true) return true
     }
