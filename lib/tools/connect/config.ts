@@ -8,8 +8,10 @@ import { nearest } from '../../common/nearest.ts'
 import { parseProperties } from '../../config/parse.ts'
 import { connectors, findConnector, namesOf } from './connectors.ts'
 import { makeConverter } from './converters.ts'
+import { ignoredKeys } from './ignored-keys.ts'
 import { secretRemover } from './secrets.ts'
 import { type Config, parseSettings, settingNames, type ResolvedConfig } from './settings.ts'
+import { topicCreationKeys } from './topic-creation.ts'
 import { transformChain } from './transforms/chain.ts'
 import { ConfigError, type Connector, setting, type Settings } from './types.ts'
 
@@ -47,6 +49,11 @@ const topicCreationDoc = 'Used for topics that the connector creates. -1 uses th
 /** The settings of every source connector. */
 export const sourceSettings = {
   ...common,
+  'types.header.enable': setting(
+    'boolean',
+    'true',
+    'Whether the header __samsa.types carries the types that a converter drops.',
+  ),
   'topic.creation.default.partitions': setting('int', '-1', topicCreationDoc),
   'topic.creation.default.replication.factor': setting('int', '-1', topicCreationDoc),
 } as const
@@ -91,10 +98,6 @@ export const sinkSettings = {
     },
   ),
 } as const
-
-/** Kafka Connect settings that have no effect in Samsa and are accepted without a warning. */
-const ignoredKeys =
-  /^(name|config\.action\.reload|config\.providers.*|tasks\.max\.enforce|exactly\.once\.support|transaction\.boundary.*|offsets\.storage\.topic|errors\.(retry|log)\..*|topic\.creation\..*|(consumer|producer|admin)\.override\..*|(key|value|header)\.converter\..*)$/
 
 /** Parses a `.properties` file, or a JSON file with or without the `name` and `config` wrapper. Throws ConfigError. */
 export function parseConnectorFile(path: string, text: string): ConnectorFile {
@@ -184,8 +187,12 @@ export function checkConfig(config: Config, environment: Environment): CheckedCo
   const { values, problems: wrong } = parseSettings(settings, texts)
   for (const [key, problem] of wrong) problems.set(key, problem)
   if (connector === undefined && className !== '') problems.set('connector.class', unknownConnectorMessage(className))
-  for (const key of ['key.converter', 'value.converter', 'header.converter'])
-    attempt(key, () => makeConverter(key, texts))
+  // Configs often set `schemas.enable` for every converter, but only JsonConverter has that option.
+  const converterKeys = ['key.converter', 'value.converter', 'header.converter'].flatMap((key) =>
+    ['schemas.enable', ...(attempt(key, () => makeConverter(key, texts))?.options ?? [])].map(
+      (option) => `${key}.${option}`,
+    ),
+  )
   const chain = attempt('transforms', () => transformChain(texts))
   if (connector?.kind === 'sink' && problems.size === 0) {
     const { topics, 'topics.regex': regex } = values as ConfigValues<typeof sinkSettings>
@@ -198,9 +205,17 @@ export function checkConfig(config: Config, environment: Environment): CheckedCo
       problems.set(key, `A topic name cannot contain quotes. Remove them from "${key}".`)
   if (problems.size === 0)
     for (const [key, problem] of Object.entries(connector?.check?.(values, texts) ?? {})) problems.set(key, problem)
-  const knownKeys = new Set([...settingNames(settings), ...(chain?.names ?? [])])
+  const knownKeys = new Set([
+    ...settingNames(settings),
+    ...(chain?.names ?? []),
+    ...converterKeys,
+    ...ignoredKeys,
+    ...(connector?.ignoredKeys ?? []),
+    ...(connector?.dynamicKeys?.(texts) ?? []),
+    ...(connector?.kind === 'source' ? topicCreationKeys(texts) : []),
+  ])
   const isKnown = (key: string): boolean =>
-    knownKeys.has(key) || ignoredKeys.test(key) || connector?.otherKeys?.test(key) === true
+    knownKeys.has(key) || knownKeys.has(`${key}=${texts.get(key)?.trim().toLowerCase()}`)
   const removeSecrets = secretRemover(config, settings, texts)
   return {
     connector,

@@ -3,11 +3,15 @@ import { isUtf8 } from 'node:buffer'
 import { partsOf } from '../../common/json-text.ts'
 import { formatJson, parseJson } from './json.ts'
 import { RegistryConverter, registryConverters } from './registry/converter.ts'
-import { type DecimalFormat, exactNumbers, fromJson, perSchema, schemaJson, toJson } from './schema-json.ts'
+import { type DecimalFormat, fromJson, perSchema, schemaJson, toJson } from './schema-json.ts'
+import type { DroppedTypes } from './type-header.ts'
 import { ConfigError, type Data, type Part, type Schema } from './types.ts'
 
 /** Converts between bytes and data. Both methods throw if the input cannot be converted. */
 export interface Converter {
+  readonly droppedTypes: DroppedTypes
+  /** The options that the converter implements. An entry KEY=VALUE applies only to that value. */
+  readonly options: readonly string[]
   decode(bytes: Buffer | null): Part
   encode(part: Part): Buffer | null
 }
@@ -24,14 +28,25 @@ export function makeConverter(name: string, texts: ReadonlyMap<string, string>):
     case 'SimpleHeaderConverter':
       return plainConverter()
     case 'StringConverter':
-      return { decode: (bytes) => ({ data: bytes && bytes.toString(), schema: optionalText }), encode: encodeText }
+      return {
+        decode: (bytes) => ({ data: bytes && bytes.toString(), schema: optionalText }),
+        encode: encodeText,
+        droppedTypes: 'times',
+        options: ['encoding=utf-8', 'encoding=utf8'],
+      }
     case 'ByteArrayConverter':
-      return { decode: (bytes) => ({ data: bytes, schema: optionalBytes }), encode: encodeBytes }
+      return {
+        decode: (bytes) => ({ data: bytes, schema: optionalBytes }),
+        encode: encodeBytes,
+        droppedTypes: 'none',
+        options: [],
+      }
     case 'JsonConverter': {
       const setting = (key: string): string | undefined => texts.get(`${name}.${key}`)?.trim().toLowerCase()
       return jsonConverter(
         setting('schemas.enable') !== 'false',
         setting('decimal.format') === 'numeric' ? 'number' : 'base64',
+        setting('replace.null.with.default') === 'false' ? 'keep' : 'replace',
       )
     }
     default:
@@ -49,7 +64,7 @@ const optionalBytes: Schema = { type: 'bytes', optional: true }
  * schema.
  */
 function plainConverter(): Converter {
-  const readJson = jsonReader()
+  const readJson = jsonReader('replace')
   return {
     decode(bytes) {
       if (bytes === null || !isUtf8(bytes)) return { data: bytes }
@@ -60,19 +75,24 @@ function plainConverter(): Converter {
       }
     },
     encode: encodeText,
+    droppedTypes: 'times',
+    options: [],
   }
 }
 
 /** Unlike Kafka Connect's JsonConverter, this one accepts plain JSON even when schemas are enabled. */
-function jsonConverter(hasSchemas: boolean, decimals: DecimalFormat): Converter {
-  const readJson = hasSchemas ? jsonReader() : (bytes: Buffer): Part => ({ data: parseJson(bytes.toString()) as Data })
+function jsonConverter(hasSchemas: boolean, decimals: DecimalFormat, nulls: 'replace' | 'keep'): Converter {
+  const readJson = hasSchemas
+    ? jsonReader(nulls)
+    : (bytes: Buffer): Part => ({ data: parseJson(bytes.toString()) as Data })
   const textOf = perSchema((schema) => formatJson(schemaJson(schema)))
   return {
+    droppedTypes: hasSchemas ? 'none' : decimals === 'base64' ? 'all' : 'times',
+    options: ['decimal.format=base64', 'decimal.format=numeric', 'replace.null.with.default', 'schemas.cache.size'],
     decode: (bytes) => (bytes === null ? { data: null } : readJson(bytes)),
     encode({ data, schema }) {
       if (data === null && schema === undefined) return null
-      const json = formatJson(toJson(data, schema, decimals))
-      const payload = decimals === 'number' ? exactNumbers(json) : json
+      const payload = formatJson(toJson(data, schema, decimals))
       if (!hasSchemas) return Buffer.from(payload)
       return Buffer.from(`{"schema":${schema === undefined ? 'null' : textOf(schema)},"payload":${payload}}`)
     },
@@ -94,12 +114,12 @@ function encodeBytes({ data }: Part): Buffer | null {
  * Parses plain JSON or a `{"schema": …, "payload": …}` envelope. The last schema is cached, since most records repeat
  * it.
  */
-function jsonReader(): (bytes: Buffer) => Part {
+function jsonReader(nulls: 'replace' | 'keep'): (bytes: Buffer) => Part {
   let last: { readonly start: Buffer; readonly schema: Schema } | undefined
   return (bytes) => {
     if (last !== undefined && bytes.at(-1) === 0x7d && last.start.equals(bytes.subarray(0, last.start.length))) {
       const payload = bytes.toString('utf8', last.start.length, bytes.length - 1)
-      return { data: fromJson(parseJson(payload), last.schema), schema: last.schema }
+      return { data: fromJson(parseJson(payload), last.schema, nulls), schema: last.schema }
     }
     const text = bytes.toString()
     const json = parseJson(text) as Data
@@ -114,6 +134,6 @@ function jsonReader(): (bytes: Buffer) => Part {
     if (schema === null) return { data: payload as Data }
     const start = `{"schema":${partsOf(text)[1]},"payload":`
     if (text.startsWith(start)) last = { start: Buffer.from(start), schema: schema as Schema }
-    return { data: fromJson(payload, schema as Schema), schema: schema as Schema }
+    return { data: fromJson(payload, schema as Schema, nulls), schema: schema as Schema }
   }
 }

@@ -7,12 +7,13 @@ import { guarded } from '../../web/http/guard.ts'
 import { body } from '../../web/http/input.ts'
 import { checkConfig, configOf } from './config.ts'
 import { connectors, findConnector, kindOf } from './connectors.ts'
+import { unknownKeyWarnings } from './ignored-keys.ts'
 import { taskCount } from './placement.ts'
 import { settingValues } from './settings.ts'
 import { withoutSecrets } from './secrets.ts'
 import type { StoredConnector } from './state.ts'
 import { changeOffsets, readOffsets } from './stored-offsets.ts'
-import { ConfigError } from './types.ts'
+import { ConfigError, type SourceRequest } from './types.ts'
 import { validationResponse } from './validation.ts'
 import type { Worker } from './worker.ts'
 
@@ -35,6 +36,7 @@ const offsetChanges = v.object({
     v.minLength(1, 'Partitions / offsets need to be provided for an alter offsets request'),
   ),
 })
+const snapshotRequest = v.object({ tables: v.pipe(v.array(v.string()), v.minLength(1, 'Name at least one table.')) })
 
 /** Creates the HTTP app, with the same host and origin checks as Samsa's other HTTP listeners. */
 export function connectApp(worker: Worker, allowedHosts: readonly string[], logger: Logger): Hono {
@@ -59,6 +61,7 @@ export function connectApp(worker: Worker, allowedHosts: readonly string[], logg
   const route = connectorRoute(app, worker)
   addActions(route, worker)
   addOffsets(route, worker)
+  addSourceRequests(route, worker)
   return app
 }
 
@@ -201,11 +204,37 @@ function addOffsets(route: Route, worker: Worker): void {
   })
 }
 
+/** Registers the routes that Kafka Connect does not have. */
+function addSourceRequests(route: Route, { state, options }: Worker): void {
+  const encode = (name: string, { config }: StoredConnector, request: SourceRequest) => {
+    const { connector, texts } = checkConfig(config, options.environment)
+    if (connector?.kind !== 'source' || connector.request === undefined)
+      throw badRequest(`Connector ${name} does not capture tables.`)
+    return connector.request(settingValues(connector.settings, texts), state.offsets(name), request)
+  }
+  route('POST', '/snapshot', 202, async (name, connector, context) => {
+    const { tables } = await body(context, snapshotRequest)
+    const position = encode(name, connector, { kind: 'snapshot', tables })
+    if (context.req.query('dryRun') !== 'true') await state.putOffset(name, position)
+    return { name, tables }
+  })
+  route('DELETE', '/warnings', 202, (name, connector) =>
+    state.putOffset(name, encode(name, connector, { kind: 'dismiss' })),
+  )
+}
+
 function connectorInfo({ options }: Worker, name: string, connector: StoredConnector) {
   const { config } = connector
-  const { settings } = checkConfig(config, options.environment)
+  const { settings, unknown } = checkConfig({ ...options.defaults, ...config }, options.environment)
+  const warnings = unknownKeyWarnings(unknown)
   const tasks = Array.from({ length: taskCount(connector) }, (_, task) => ({ connector: name, task }))
-  return { name, config: withoutSecrets(config, settings), tasks, type: kindOf(config) }
+  return {
+    name,
+    config: withoutSecrets(config, settings),
+    tasks,
+    type: kindOf(config),
+    ...(warnings.length > 0 && { warnings }),
+  }
 }
 
 function connectorStatus({ state, options }: Worker, name: string, connector: StoredConnector) {

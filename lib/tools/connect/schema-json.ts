@@ -1,5 +1,5 @@
 /** Converts data to and from the JSON format of Kafka Connect's JsonConverter. */
-import { formatJson } from './json.ts'
+import { ExactNumber, formatJson } from './json.ts'
 import type { Data, Schema } from './types.ts'
 
 const logical = (name: string): string => `org.apache.kafka.connect.data.${name}`
@@ -42,24 +42,27 @@ export function schemaJson(schema: Schema & { readonly field?: string }): object
   }
 }
 
-/** Converts parsed JSON to data of the given schema. */
-export function fromJson(json: unknown, schema: Schema | undefined): Data {
-  const value = (json ?? schema?.default ?? null) as Data
+/** Converts parsed JSON to data of the given schema. `nulls` selects whether a default value replaces a null. */
+export function fromJson(json: unknown, schema: Schema | undefined, nulls: 'replace' | 'keep' = 'replace'): Data {
+  const value = (json ?? (nulls === 'keep' && schema?.optional === true ? null : schema?.default) ?? null) as Data
   if (value === null || schema === undefined) return value
+  // PostgreSQL's arrays can have more dimensions than their schema.
+  if (Array.isArray(value))
+    return schema.type === 'map'
+      ? Object.fromEntries(
+          value.map(([key, item]: [unknown, unknown]) => [String(key), fromJson(item, schema.values, nulls)]),
+        )
+      : value.map((item: unknown) => fromJson(item, schema.items ?? schema, nulls))
   if (schema.name === logicalTypes.date.name) return dateOf(value as number, dayMs)
   if (schema.name === logicalTypes.timestamp.name) return dateOf(value as number | bigint, 1)
   if (schema.name === decimalName)
     return typeof value === 'string' ? decimalText(Buffer.from(value, 'base64'), scaleOf(schema)) : formatJson(value)
   if (schema.type === 'bytes' && typeof value === 'string') return Buffer.from(value, 'base64')
-  if (Array.isArray(value))
-    return schema.type === 'map'
-      ? Object.fromEntries(value.map(([key, item]: [unknown, unknown]) => [String(key), fromJson(item, schema.values)]))
-      : value.map((item: unknown) => fromJson(item, schema.items))
-  if (typeof value !== 'object') return value
+  if (typeof value !== 'object' || value instanceof ExactNumber) return value
   const members = value as Readonly<Record<string, unknown>>
   if (schema.fields !== undefined)
-    return Object.fromEntries(schema.fields.map((field) => [field.field, fromJson(members[field.field], field)]))
-  return Object.fromEntries(Object.entries(members).map(([key, item]) => [key, fromJson(item, schema.values)]))
+    return Object.fromEntries(schema.fields.map((field) => [field.field, fromJson(members[field.field], field, nulls)]))
+  return Object.fromEntries(Object.entries(members).map(([key, item]) => [key, fromJson(item, schema.values, nulls)]))
 }
 
 /**
@@ -75,14 +78,6 @@ export function plainText(data: Data): string {
   return typeof data === 'string' ? data : formatJson(toJson(data, undefined))
 }
 
-/** A prefix that marks a string as an exact decimal number. `exactNumbers` turns marked strings into JSON numbers. */
-const numberMark = '\0'
-
-/** Replaces the marked strings in serialized JSON with number literals. */
-export function exactNumbers(json: string): string {
-  return json.replace(/"\\u0000(-?[\d.]+)"/g, '$1')
-}
-
 /** The JSON representation of decimals: base64 as in Connect, or a number or string that needs no schema to read. */
 export type DecimalFormat = 'base64' | 'number' | 'text'
 
@@ -96,15 +91,15 @@ export function toJson(
   if (typeof data === 'string' && decimals !== 'text' && schema?.name === decimalName) {
     // Decimal cannot represent NaN or infinity.
     if (!/\d$/.test(data)) return null
-    return decimals === 'number' ? numberMark + data : decimalBytes(data, scaleOf(schema)).toString('base64')
+    return decimals === 'number' ? new ExactNumber(data) : decimalBytes(data, scaleOf(schema)).toString('base64')
   }
-  if (typeof data !== 'object') return data
+  if (typeof data !== 'object' || data instanceof ExactNumber) return data
   if (data instanceof Date)
     return schema?.name === logicalTypes.date.name ? Math.floor(data.getTime() / dayMs) : data.getTime()
   if (Buffer.isBuffer(data)) return data.toString('base64')
-  if (Array.isArray(data)) return data.map((item: Data) => toJson(item, schema?.items, decimals))
+  if (Array.isArray(data)) return data.map((item: Data) => toJson(item, schema?.items ?? schema, decimals))
   const members = data as Readonly<Record<string, Data>>
-  if (schema?.fields !== undefined)
+  if (schema?.fields !== undefined && schema.isPartial !== true)
     return Object.fromEntries(
       schema.fields.map((field) => [field.field, toJson(members[field.field], field, decimals)]),
     )
@@ -129,8 +124,10 @@ function decimalText(bytes: Buffer, scale: number): string {
 }
 
 function decimalBytes(text: string, scale: number): Buffer {
-  const [whole = '', fraction = ''] = text.split('.')
-  const digits = scale < 0 ? whole.slice(0, scale) : whole + fraction.padEnd(scale, '0').slice(0, scale)
+  const [mantissa = '', exponent = 0] = text.split(/e/i)
+  const [whole = '', fraction = ''] = mantissa.split('.')
+  const shift = scale + Number(exponent)
+  const digits = shift < 0 ? whole.slice(0, shift) : whole + fraction.padEnd(shift, '0').slice(0, shift)
   const short = Number(digits)
   if (Math.abs(short) < 2 ** 46) {
     let size = 1

@@ -10,6 +10,8 @@ export interface OwnedPartition extends NamedPartition {
   from: Offset
   /** The group's committed offset, or -1 if there is none. */
   committed: Offset
+  /** The end of the last write that a sink has stored, as long as it has also stored an earlier start. */
+  unsettled?: Offset | undefined
 }
 
 /** The consumed record and the partition that a sink record came from. */

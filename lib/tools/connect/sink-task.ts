@@ -36,6 +36,12 @@ const orderRecords = 20_000
 /** The size at which a batch is closed. One batch is written while the next is collected. */
 const writeBytes = 8 * 1024 * 1024
 
+/** The idle time after which the stored progress is settled. */
+const settleMs = 2000
+
+/** The metadata of an offset that a user has set through the REST API. */
+export const resetMetadata = 'reset'
+
 /** Returns the consumer group of a sink's tasks. */
 export function sinkGroup(name: string, config: { readonly 'consumer.override.group.id'?: string | null }): string {
   return config['consumer.override.group.id'] ?? `connect-${name}`
@@ -43,7 +49,7 @@ export function sinkGroup(name: string, config: { readonly 'consumer.override.gr
 
 /** Runs a sink task until `signal` is aborted. Throws ConfigError, KafkaError, and errors from the sink. */
 export async function runSink(definition: SinkDefinition, setup: TaskSetup, signal: AbortSignal): Promise<void> {
-  const task = new Task(setup)
+  const task = new Task(setup, definition)
   try {
     await new SinkTask(task).run(definition, signal)
   } finally {
@@ -152,14 +158,19 @@ class SinkTask {
     // also covers a task that is paused here while other tasks write and commit.
     const written = new Map((await sink.progress(partitions)).map((progress) => [partitionKey(progress), progress]))
     const committed = await fetchOffsets(coordinator, partitions, timeoutMs, consumer.membership)
+    for (const [key, { from, to }] of written) {
+      const held = this.#held.get(key)
+      if (held !== undefined && from < to) held.unsettled = to
+    }
     for (const commit of committed) {
       const own = written.get(partitionKey(commit))
-      const isAhead = own !== undefined && own.from <= commit.offset && commit.offset < own.to
+      const isAhead = own !== undefined && own.from === commit.offset && commit.metadata !== resetMetadata
       const start = isAhead ? own.to : commit.offset
       // The consumer chose its position before this callback, and the group may have committed since then.
       consumer.seek(commit, start)
       const held = this.#held.get(partitionKey(commit))
-      if (held !== undefined) Object.assign(held, { from: start, committed: commit.offset })
+      if (held !== undefined)
+        Object.assign(held, { from: start, committed: commit.metadata === resetMetadata ? -1 : commit.offset })
     }
   }
 
@@ -208,11 +219,34 @@ class SinkTask {
       return true
     }
     for (;;) {
+      const soon = await firstOf(next, this.#task.setup.clock, settleMs)
+      if (soon?.value === undefined) await this.#settleIdle(sink)
       const { value: batch } = await next
       if (batch === undefined) return
       next = collect()
       await this.#write(consumer, sink, batch, () => extend(batch), signal)
     }
+  }
+
+  /**
+   * Stores that the last write needs no recovery. Until then, a group offset at the start of that write looks like a
+   * lost commit, even if a user has reset it.
+   */
+  async #settle(sink: Sink, partitions: readonly OwnedPartition[]): Promise<void> {
+    const progress = partitions.flatMap(({ topic, partition, unsettled: to }) =>
+      to === undefined ? [] : { topic, partition, from: to, to },
+    )
+    if (progress.length > 0) await sink.write([], progress)
+    for (const held of partitions) held.unsettled = undefined
+  }
+
+  async #settleIdle(sink: Sink): Promise<void> {
+    const committed = [...this.#held.values()].filter((held) => held.from >= 0 && held.committed === held.from)
+    this.#writing = this.#settle(sink, committed).catch((error: unknown) => {
+      if (!(error instanceof RetryError)) throw error
+      this.#task.setup.logger.warn({ reason: error.message }, 'failed to update the offsets in the target')
+    })
+    await this.#writing
   }
 
   /** Yields batches. Small chunks are combined for as long as they are available without waiting. */
@@ -313,6 +347,10 @@ class SinkTask {
     due: readonly (readonly [OwnedPartition, Offset])[],
   ): Promise<void> {
     const partitions = due.map(([held]) => held)
+    await this.#settle(
+      sink,
+      partitions.filter(({ from, unsettled = 0 }) => from < unsettled),
+    )
     // Exactly-once delivery requires the group's offsets to be at most one write behind the sink's.
     const late = partitions.filter(({ from, committed }) => from !== committed)
     if (sink.progress !== undefined && late.length > 0) await this.#commit(consumer, late)
@@ -322,7 +360,10 @@ class SinkTask {
         records,
         due.map(([{ topic, partition, from }, to]) => ({ topic, partition, from, to })),
       )
-    for (const [held, to] of due) held.from = to
+    for (const [held, to] of due) {
+      held.from = to
+      if (records.length > 0 && sink.progress !== undefined) held.unsettled = to
+    }
     // A failed commit is harmless: either the partitions have a new owner, or the next commit covers it.
     await this.#commit(consumer, partitions).catch((error: unknown) =>
       this.#task.setup.logger.warn({ reason: String(error) }, 'failed to commit offsets'),

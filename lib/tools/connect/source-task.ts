@@ -5,13 +5,13 @@
 import type { Cluster } from '../../client/cluster.ts'
 import type { BatchingProducer } from '../../client/producer/producer.ts'
 import { TransactionalProducer } from '../../client/producer/transactional-producer.ts'
-import type { ConfigValues } from '../../config/define.ts'
-import { sourceSettings } from './config.ts'
+import { KafkaError } from '../../client/errors.ts'
 import { formatJson } from './json.ts'
 import { settingValues } from './settings.ts'
 import { Task, type TaskSetup } from './task.ts'
+import { newTopic } from './topic-creation.ts'
 import { ensureTopic, maxBytes } from './topics.ts'
-import type { Source, SourceDefinition, SourceMark, SourceCoordinates, SourcePosition, SourceRecord } from './types.ts'
+import type { Source, SourceDefinition, SourceMark, SourceCoordinates, SourceRecord } from './types.ts'
 import { firstOf } from './waiting.ts'
 
 const timeoutMs = 60_000
@@ -45,16 +45,14 @@ export async function runSource(definition: SourceDefinition, setup: TaskSetup, 
 
 class SourceTask {
   readonly #task: Task
-  readonly #config: ConfigValues<typeof sourceSettings>
   readonly #transactions: TransactionalProducer
   /** The latest position of each source partition in the open transaction. */
-  readonly #positions = new Map<string, SourcePosition>()
+  readonly #positions = new Map<string, SourceMark['position']>()
   #records = 0
 
   constructor(task: Task) {
-    const { texts, workerGroup, name } = task.setup
+    const { workerGroup, name } = task.setup
     this.#task = task
-    this.#config = settingValues(sourceSettings, texts)
     this.#transactions = sourceTransactions(task.cluster, workerGroup, name)
   }
 
@@ -73,6 +71,7 @@ class SourceTask {
         ...this.#task.setup,
         config: settingValues(definition.settings, texts),
         offset: (partition) => state.offset(name, partition),
+        offsets: () => state.offsets(name),
         reject: (error) => this.#task.reject(error),
       })
       started()
@@ -143,12 +142,13 @@ class SourceTask {
       if (encoded === undefined) continue
       const { topic } = encoded
       if (cluster.knownTopic(topic) === undefined) {
-        const partitions = this.#config['topic.creation.default.partitions']
-        const replicationFactor = this.#config['topic.creation.default.replication.factor']
-        await ensureTopic(cluster, { name: topic, partitions, replicationFactor, configs: {} })
+        await this.#createTopic(topic)
         await state.putTopic(name, task, topic)
       }
-      const size = (encoded.key?.length ?? 0) + (encoded.value?.length ?? 0) + batchOverhead
+      const size =
+        (encoded.key?.length ?? 0) +
+        (encoded.value?.length ?? 0) +
+        encoded.headers.reduce((sum, header) => sum + header.key.length + (header.value?.length ?? 0), batchOverhead)
       if (size > acceptedBytes) {
         // Reject an oversized record here. The broker would otherwise fail every transaction that contains it.
         const limit = await maxBytes(cluster, topic)
@@ -165,7 +165,27 @@ class SourceTask {
     }
   }
 
-  async #commit(producer: BatchingProducer, positions: readonly SourcePosition[]): Promise<void> {
+  async #createTopic(name: string): Promise<void> {
+    const { cluster, setup } = this.#task
+    const topic = newTopic(setup.texts, name)
+    try {
+      await ensureTopic(cluster, topic)
+    } catch (error) {
+      if (
+        !(error instanceof KafkaError) ||
+        !/^(INVALID_(CONFIG|PARTITIONS|REPLICATION_FACTOR)|POLICY_VIOLATION)$/.test(error.code)
+      )
+        throw error
+      // Samsa 0.6 used only the counts of the default group, and its configs must still work.
+      const counts = [...setup.texts].filter(([key]) =>
+        /^topic\.creation\.default\.(partitions|replication\.factor)$/.test(key),
+      )
+      await ensureTopic(cluster, newTopic(new Map(counts), name))
+      setup.warn(`topic ${name} was created without its topic.creation configs: ${error.message}`)
+    }
+  }
+
+  async #commit(producer: BatchingProducer, positions: readonly SourceMark['position'][]): Promise<void> {
     const { name, state } = this.#task.setup
     for (const { partition, offset } of positions) {
       const { topic, ...record } = state.offsetRecord(name, partition, offset)

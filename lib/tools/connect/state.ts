@@ -198,15 +198,22 @@ export class ConnectState {
     await Promise.all(this.topics(name).map((topic) => this.#put('status', topicKey(name, topic), null)))
   }
 
-  /** Returns the source offsets of a connector. */
+  /** Returns the source offsets of a connector. The main position, which has the fewest keys, comes first. */
   offsets(name: string): readonly SourcePosition[] {
-    return Array.from(this.#values.offset, ([key, offset]) => ({ key: parseJson(key) as OffsetKey, offset }))
-      .filter(({ key: [owner] }) => owner === name)
-      .map(({ key: [, partition], offset }) => ({ partition, offset: offset as SourceCoordinates }))
+    const prefix = `[${formatJson(name)},`
+    return [...this.#values.offset]
+      .filter(([key]) => key.startsWith(prefix))
+      .map(([key, offset]) => ({ partition: (parseJson(key) as OffsetKey)[1], offset: offset as SourceCoordinates }))
+      .sort((a, b) => Object.keys(a.partition).length - Object.keys(b.partition).length)
   }
 
   offset(name: string, partition: SourceCoordinates): SourceCoordinates | undefined {
     return this.#values.offset.get(offsetKey(name, partition)) as SourceCoordinates | undefined
+  }
+
+  /** Stores a source offset outside of the task's transactions. */
+  async putOffset(name: string, { partition, offset }: SourcePosition): Promise<void> {
+    await this.#put('offset', offsetKey(name, partition), offset)
   }
 
   /** Builds the record that stores a source offset, or deletes it if `offset` is null. */

@@ -2,7 +2,7 @@
 import { commitOffsets, deleteOffsets, fetchOffsets } from '../../client/admin/group-offsets.ts'
 import { GroupCoordinator } from '../../client/group-coordinator.ts'
 import { kindOf } from './connectors.ts'
-import { sinkGroup } from './sink-task.ts'
+import { resetMetadata, sinkGroup } from './sink-task.ts'
 import { sourceTransactions } from './source-task.ts'
 import type { StoredConnector } from './state.ts'
 import { ConfigError, type SourceCoordinates } from './types.ts'
@@ -50,6 +50,7 @@ export async function changeOffsets(
   const group = new GroupCoordinator(cluster, sinkGroup(name, config))
   const offsets = changes.map(({ partition: { kafka_topic: topic, kafka_partition: partition }, offset }) => ({
     topic: String(topic),
+    metadata: resetMetadata,
     partition: wholeNumber('kafka_partition', partition),
     offset: offset === null ? -1 : wholeNumber('kafka_offset', offset['kafka_offset']),
   }))

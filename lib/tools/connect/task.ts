@@ -15,7 +15,8 @@ import type { ConnectState } from './state.ts'
 import { ensureTopic } from './topics.ts'
 import { transformChain } from './transforms/chain.ts'
 import type { Transform } from './transforms/definition.ts'
-import type { SinkRecord, SourceRecord } from './types.ts'
+import { typeHeader, typeReader, typeWriter } from './type-header.ts'
+import type { SinkDefinition, SinkRecord, SourceRecord } from './types.ts'
 
 /** The parameters and dependencies of a task. */
 export interface TaskSetup {
@@ -32,6 +33,7 @@ export interface TaskSetup {
   /** Opens a new client. The caller must close it. */
   connect(): Cluster
   report(detail: string): void
+  readonly warn: (text: string) => void
   /** Called by the task once it has started to read or write. */
   started(): void
 }
@@ -49,17 +51,23 @@ export class Task {
   readonly cluster: Cluster
   readonly #converters: Readonly<Record<RecordPart, Converter | RegistryConverter> & { header: Converter }>
   readonly #transform: Transform
+  readonly #writeTypes: ReturnType<typeof typeWriter> | undefined
+  readonly #readTypes: ReturnType<typeof typeReader> | undefined
   readonly #producer: BatchingProducer
   readonly #deadLetters: Promise<unknown>[] = []
 
   /** @throws {ConfigError} If a converter or transform is misconfigured. */
-  constructor(setup: TaskSetup) {
+  constructor(setup: TaskSetup, { usesTypes }: Pick<SinkDefinition, 'usesTypes'> = {}) {
     const { texts } = setup
     const converter = (part: string) => makeConverter(`${part}.converter`, texts)
     this.setup = setup
     this.config = settingValues(sinkSettings, texts)
     this.#converters = { key: converter('key'), value: converter('value'), header: converter('header') as Converter }
-    this.#transform = transformChain(texts).apply
+    this.#transform = transformChain(texts, setup.warn).apply
+    const { key, value } = this.#converters
+    const writesTypes = texts.get('types.header.enable')?.trim().toLowerCase() !== 'false'
+    this.#writeTypes = writesTypes ? typeWriter(key.droppedTypes, value.droppedTypes) : undefined
+    this.#readTypes = usesTypes === true ? typeReader() : undefined
     this.cluster = setup.connect()
     this.#producer = new BatchingProducer(this.cluster, { lingerMs: 0 })
   }
@@ -80,14 +88,14 @@ export class Task {
         : () => values.decode(consumed.value)
     let stage: Stage = 'KEY_CONVERTER'
     try {
-      const key = decodeKey()
+      let key = decodeKey()
       stage = 'VALUE_CONVERTER'
-      const value = decodeValue()
+      let value = decodeValue()
       stage = 'HEADER_CONVERTER'
-      const headers = consumed.headers.map((recordHeader) => ({
-        key: recordHeader.key,
-        ...header.decode(recordHeader.value),
-      }))
+      const headers = []
+      for (const { key: name, value: bytes } of consumed.headers)
+        if (name !== typeHeader) headers.push({ key: name, ...header.decode(bytes) })
+        else if (bytes !== null && this.#readTypes !== undefined) [key, value] = this.#readTypes(bytes, key, value)
       stage = 'TRANSFORMATION'
       const { offset, timestamp } = consumed
       return this.#transform({ topic, partition, offset, timestamp, key, value, headers })
@@ -114,11 +122,14 @@ export class Task {
         ? await values.prepareEncode(this.cluster, topic, value)
         : () => values.encode(value)
     try {
+      const encoded = headers.map((recordHeader) => ({ key: recordHeader.key, value: header.encode(recordHeader) }))
+      const types = this.#writeTypes?.(key, value)
+      if (types !== undefined) encoded.push({ key: typeHeader, value: types })
       return {
         topic,
         key: encodeKey(),
         value: encodeValue(),
-        headers: headers.map((recordHeader) => ({ key: recordHeader.key, value: header.encode(recordHeader) })),
+        headers: encoded,
         ...(timestamp !== undefined && { timestamp }),
         ...(partition !== undefined && { partition }),
       }
@@ -141,6 +152,9 @@ export class Task {
       })
     }
     this.setup.logger.warn({ record: location, stage, reason }, 'skipped a bad record')
+    this.setup.warn(
+      `bad records${record === undefined ? '' : ` of ${record.topic}`} were skipped, and the log lists them`,
+    )
     const name = config['errors.deadletterqueue.topic.name']
     if (name === '' || record === undefined) return
     if (this.cluster.knownTopic(name) === undefined) {

@@ -2,6 +2,7 @@
  * The connector interface. A connector declares its settings and opens a source or a sink; connectors/files/sink.ts is
  * a short example. A task calls one method at a time, except that `stored` may be called while `read` is waiting.
  */
+import type { ExactNumber } from './json.ts'
 import type { NamedPartition } from '../../client/topic-partition.ts'
 import {
   type ConfigDefinition,
@@ -21,6 +22,7 @@ export type Data =
   | boolean
   | number
   | bigint
+  | ExactNumber
   | string
   | Buffer
   | Date
@@ -48,6 +50,10 @@ export interface Schema {
   /** The key schema of a map. */
   readonly keys?: Schema
   readonly values?: Schema
+  /** The encoding of a string that holds bytes. Only the type header carries it. */
+  readonly encoding?: BufferEncoding
+  /** Whether a struct lists only some of its fields, because it comes from the type header. */
+  readonly isPartial?: boolean
 }
 
 /** A field of a struct. */
@@ -95,8 +101,14 @@ export interface SourceRecord extends ConnectRecord {
 
 /** Commits a position without a record, for example when the source has been idle for a while. */
 export interface SourceMark {
-  readonly position: SourcePosition
+  /** A null offset deletes the stored offset of the partition. */
+  readonly position: { readonly partition: SourceCoordinates; readonly offset: SourceCoordinates | null }
 }
+
+/** A user's request to send tables again, or to clear the stored warnings. */
+export type SourceRequest =
+  | { readonly kind: 'snapshot'; readonly tables: readonly string[] }
+  | { readonly kind: 'dismiss' }
 
 /** A record for a sink. */
 export interface SinkRecord extends ConnectRecord {
@@ -116,7 +128,7 @@ export interface Source {
    */
   read(signal: AbortSignal): AsyncIterable<readonly (SourceRecord | SourceMark)[]>
   /** Called when all records up to these positions are committed, so that the external system can discard them. */
-  stored?(positions: readonly SourcePosition[]): void | Promise<void>
+  stored?(positions: readonly SourceMark['position'][]): void | Promise<void>
   close?(): void | Promise<void>
 }
 
@@ -132,7 +144,7 @@ export interface Sink {
    * Writes records, and resolves once they are stored. The group's offsets are committed afterwards, so records may be
    * redelivered after a failure. For exactly-once delivery, store `progress` in the same transaction, with one row per
    * partition. Throw if a row's `to` is not the value that this sink last read or wrote, because another task has then
-   * taken over.
+   * taken over. A call without records only stores `progress`.
    */
   write(records: readonly SinkRecord[], progress: readonly Progress[]): Promise<void>
   /**
@@ -223,18 +235,22 @@ export interface TaskContext<S extends Settings = Settings> {
   /** The task's number, starting at 0. */
   readonly task: number
   readonly config: ConfigValues<S>
-  /** The whole config as strings, for reading keys that match `otherKeys`. */
+  /** The whole config as strings, for reading `dynamicKeys`. */
   readonly texts: ReadonlyMap<string, string>
   readonly logger: Logger
   readonly clock: Clock
   /** Sets the message that `samsa connect status` shows for the task, such as the source's lag. */
   report(detail: string): void
+  /** Logs a warning once, and shows it in the status until the task is stopped. */
+  readonly warn: (text: string) => void
 }
 
 /** The context that a source task passes to its connector. */
 export interface SourceContext<S extends Settings = Settings> extends TaskContext<S> {
   /** Returns the last committed offset of a source partition. */
   offset(partition: SourceCoordinates): SourceCoordinates | undefined
+  /** Returns the committed offsets of all source partitions. */
+  offsets(): readonly SourcePosition[]
   /**
    * Reports data that can never be converted to a record. Logs the error and resolves if the data may be skipped, and
    * throws with `errors.tolerance=none`.
@@ -259,8 +275,10 @@ interface ConnectorDefinition<S extends Settings> {
   /** The fully qualified Java classes whose configs the connector accepts. */
   readonly classes: readonly string[]
   readonly settings: S
-  /** Matches additional keys that cause no warning, because the connector reads them from `texts` or ignores them. */
-  readonly otherKeys?: RegExp
+  /** The keys that change no data and cause no warning. An entry KEY=VALUE applies only to that value. */
+  readonly ignoredKeys?: readonly string[]
+  /** Returns the keys that the connector reads from `texts`, because their names depend on the config. */
+  dynamicKeys?(texts: ReadonlyMap<string, string>): readonly string[]
   /**
    * Validates combinations of settings that are each valid on their own. Returns errors keyed by the setting to change.
    */
@@ -274,11 +292,15 @@ export interface SourceDefinition<S extends Settings = Settings> extends Connect
   readonly kind: 'source'
   /** Opens the source. Throws ConfigError for an invalid config; any other error is retried with backoff. */
   open(context: SourceContext<S>): Promise<Source>
+  /** Returns the source offset that passes a request to the task. Throws ConfigError. */
+  request?(config: ConfigValues<S>, stored: readonly SourcePosition[], request: SourceRequest): SourcePosition
 }
 
 /** A sink connector. Up to `tasks.max` tasks share the partitions. */
 export interface SinkDefinition<S extends Settings = Settings> extends ConnectorDefinition<S> {
   readonly kind: 'sink'
+  /** Whether the types in the type header are added to the records' schemas. */
+  readonly usesTypes?: boolean
   /** Opens the sink. Throws ConfigError for an invalid config; any other error is retried with backoff. */
   open(context: SinkContext<S>): Promise<Sink>
 }

@@ -10,6 +10,7 @@ import { KafkaError } from '../../client/errors.ts'
 import type { NamedPartition } from '../../client/topic-partition.ts'
 import type { ConfigValues } from '../../config/define.ts'
 import { checkConfig, type CheckedConfig, type Environment, resolveVariables } from './config.ts'
+import { unknownKeyWarnings } from './ignored-keys.ts'
 import { type PlacedTask, placeTasks } from './placement.ts'
 import { loggerWithoutSecrets, restoreSecrets } from './secrets.ts'
 import type { Config, ResolvedConfig } from './settings.ts'
@@ -26,6 +27,7 @@ import {
 import type { TaskSetup } from './task.ts'
 import { TaskRunner } from './task-runner.ts'
 import { ConfigError, setting } from './types.ts'
+import { TaskDetail } from './task-detail.ts'
 import { delay } from '../../io/delay.ts'
 
 /** The worker's settings, with the names that Kafka Connect workers use. */
@@ -176,15 +178,14 @@ export class Worker {
         .putStatus(name, task, { ...status, worker_id: options.workerId })
         .catch((error: unknown) => logger.warn({ reason: String(error) }, 'failed to store the task status'))
     }
-    /** The last failure. It stays in the status until the task reports something else, since it may soon recur. */
-    let failure: string | undefined
+    const detail = new TaskDetail(logger, (text) => put({ state: 'RUNNING', detail: removeSecrets(text) }))
+    const warn = (text: string): void => detail.warn(text)
     const started = (): void => {
       logger.info({}, 'task started')
-      put({ state: 'RUNNING', ...(failure !== undefined && { detail: `restarted after: ${failure}` }) })
+      detail.start()
     }
-    const report = (detail: string): void => {
-      failure = undefined
-      put({ state: 'RUNNING', detail: removeSecrets(detail) })
+    const report = (text: string): void => {
+      detail.report(text)
       // Restart if a variable has changed. The task may be failing because its password file was updated.
       if (runner.isStopped || !haveChanged(texts, config, options.environment)) return
       void runner.stop()
@@ -199,7 +200,7 @@ export class Worker {
       const checked = checkConfig(config, options.environment)
       ;({ texts, removeSecrets } = checked)
       const workerGroup = options.settings['group.id']
-      const setup = { name, task, texts, logger, clock, state, workerGroup, connect, report, started }
+      const setup = { name, task, texts, logger, clock, state, workerGroup, connect, report, warn, started }
       await runTask(checked, setup, signal)
     }
     const runner: TaskRunner = new TaskRunner(work, clock, (error, retryMs) => {
@@ -207,7 +208,7 @@ export class Worker {
       // A successor is running and reports its own status.
       if (error instanceof KafkaError && fenced.has(error.code)) return logger.warn({ reason: trace }, 'task fenced')
       logger.error({ reason: trace, retryMs }, 'task failed')
-      failure = trace
+      detail.fail(trace)
       put({ state: 'FAILED', trace })
     })
     return runner
@@ -233,7 +234,7 @@ export class Worker {
 async function runTask(checked: CheckedConfig, setup: TaskSetup, signal: AbortSignal): Promise<void> {
   const { connector, problems, unknown } = checked
   if (connector === undefined || problems.size > 0) throw new ConfigError([...problems.values()].join('\n'))
-  if (unknown.length > 0) setup.logger.warn({ keys: unknown }, 'the connector ignores these unknown config keys')
+  for (const text of unknownKeyWarnings(unknown)) setup.warn(text)
   if (connector.kind === 'source') await runSource(connector, setup, signal)
   else await runSink(connector, setup, signal)
 }

@@ -18,8 +18,8 @@ export interface DatabaseServer {
   readonly port: number
   /** The URL of the default database, with the superuser's credentials. */
   readonly url: string
-  /** Opens a connection. The caller must close it. */
-  connect(): Promise<Database>
+  /** Opens a connection, by default to the default database. The caller must close it. */
+  connect(database?: string): Promise<Database>
   /** Kills the server with SIGKILL and restarts it. */
   crash(): Promise<void>
   stop(): Promise<void>
@@ -84,6 +84,7 @@ export async function startPostgres(primary?: DatabaseServer, keystore?: string)
       start: [
         ...[join(postgres, 'postgres'), ...data, '-p', String(port), '-h', '127.0.0.1', '-k', folder],
         ...['-c', 'wal_level=logical', '-c', 'fsync=off', '-c', 'wal_sender_timeout=4s'],
+        ...['-c', 'max_replication_slots=64', '-c', 'max_wal_senders=64'],
         ...(keystore === undefined
           ? []
           : ['--ssl=on', ...['cert', 'key', 'ca'].map((name) => `--ssl_${name}_file=${folder}/tls.pem`)]),
@@ -143,7 +144,7 @@ async function startServer(
   const created = await runChild(create[0] ?? '', create.slice(1), options)
   if (created.code !== 0) throw new Error(`cannot initialize the database: ${created.stdout}${created.stderr}`)
   let child: Child | undefined
-  const connect = () => openDatabase(parseAddress(url))
+  const connect = (database?: string) => openDatabase({ ...parseAddress(url), ...(database && { database }) })
   const begin = (): Promise<void> =>
     until(`${start[0]} accepts connections`, async () => {
       // Retry startup, because after a crash the old child processes may still lock the data directory.

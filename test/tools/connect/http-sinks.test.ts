@@ -41,8 +41,10 @@ type Tap = Pick<typeof t, 'teardown'>
 /** Opens a sink and retries its writes like a task, but without backoff. */
 async function open(definition: SinkDefinition, config: Readonly<Record<string, string>>) {
   const rejected: string[] = []
+  const warnings: string[] = []
   const left = new Set<SinkRecord>()
   const sink = await openSink(definition, config, {
+    warn: (text) => warnings.push(text),
     done: (record) => void left.delete(record),
     reject: (record, reason) => {
       left.delete(record)
@@ -60,6 +62,7 @@ async function open(definition: SinkDefinition, config: Readonly<Record<string, 
   }
   return {
     rejected,
+    warnings,
     write: (...records: readonly SinkRecord[]) => {
       left.clear()
       for (const pending of records) left.add(pending)
@@ -271,4 +274,40 @@ t.test('sends a single record as an array if the config asks for arrays', async 
     server.requests.map(({ body }) => body),
     ['[{"id":1}]', '{"id":1}', '{"id":1}', '{"id":1}'],
   )
+})
+
+t.test('the search sink deletes an upserted document, also when the upsert must be retried', async (t) => {
+  for (const throttled of [0, 1]) {
+    // An update increments the document's version, and an external version must be greater than the stored one.
+    let [version, exists] = [0, false]
+    const server = await serve(t, ({ body }, number) => {
+      const actions = body.trim().split('\n').map((line) => JSON.parse(line)).filter((line) => !('doc' in line))
+      const items = actions.map((action) => {
+        if ('update' in action && number === throttled) return { update: { status: 429 } }
+        if (action.delete?.version <= version) return { delete: { status: 409 } }
+        ;[version, exists] = [version + 1, 'update' in action]
+        return { [exists ? 'update' : 'delete']: { status: 200 } }
+      })
+      return { status: 200, body: JSON.stringify({ items }) }
+    })
+    const { write } = await open(searchSink, { 'connection.url': server.url, 'write.method': 'upsert', 'behavior.on.null.values': 'delete' })
+    await write(record(0, 'a', { count: 1 }), record(1, 'a', null))
+    t.strictSame({ exists, requests: server.requests.length }, { exists: false, requests: 1 + throttled })
+  }
+})
+
+t.test('the search sink reports the records and values that do not reach the index', async (t) => {
+  const error = { reason: '[a]: version conflict, current version [9] is higher or equal to the one provided [1]' }
+  const server = await serve(t, () => ({ status: 200, body: JSON.stringify({ items: [{ index: { status: 409, error } }] }) }))
+  const { write, warnings } = await open(searchSink, { 'connection.url': server.url, 'drop.invalid.message': 'true' })
+  await write(record(0, 'a', 'text'), record(1, 'a', { note: '__debezium_unavailable_value' }))
+  assertMatch(t, warnings, [/^drop.invalid.message skipped/, /set write.method=upsert$/, /have higher versions/])
+})
+
+t.test("a record's content type does not depend on its batch, and a missing URL field is reported", async (t) => {
+  const server = await serve(t, () => ({ status: 200 }))
+  const { write, warnings } = await open(httpSink, { 'http.url': `${server.url}/\${key}`, 'batch.max.size': '9' })
+  await write(record(0, 'a', { id: 1 }), record(1, 'a', 'text'), record(2, null, 'text'))
+  t.strictSame(server.requests.map(({ headers }) => headers['content-type']), ['application/json', 'text/plain', 'text/plain'])
+  t.strictSame(warnings, ['records of Alerts have no key, so "null" was used for it in http.url'])
 })

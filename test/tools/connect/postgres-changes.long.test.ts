@@ -80,11 +80,10 @@ t.test('captures the rows and changes of a PostgreSQL database', needed, async (
     let task = new SourceTask(server)
     await task.start(config, 3000)
     await task.has(3000)
-    const [early, offset] = [task.records, task.offset]
+    const early = task.records
     await task.stop()
     await run("insert into counted select id, 'x' from generate_series(9001, 9010) id")
-    task = new SourceTask(server)
-    task.offset = offset
+    task = new SourceTask(server).resume(task)
     await task.start(config)
     const expected = 9010
     await until('all rows are read', async () => {
@@ -109,13 +108,13 @@ t.test('captures the rows and changes of a PostgreSQL database', needed, async (
 
     // Stop in the middle of a transaction that is larger than a batch.
     const last = new SourceTask(server)
-    last.offset = task.offset
+    last.resume(task)
     await again.run("insert into counted select id, 'x' from generate_series(30001, 60000) id")
     await last.start(config, 10)
     await last.has(10)
     await last.stop()
     const rest = new SourceTask(server)
-    rest.offset = last.offset
+    rest.resume(last)
     await rest.start(config)
     await rest.has(30_000 - last.records.length)
     await rest.stop()
@@ -197,7 +196,7 @@ t.test('restarts a snapshot whose replication slot was invalidated', needed, asy
     return rows.length === 1
   })
   const task = new SourceTask(server)
-  task.offset = early.offset
+  task.resume(early)
   await task.start(config)
   await task.has(9000)
   await task.stop()

@@ -45,7 +45,7 @@ async function scene(t: Test, schema: string, filled: readonly string[]) {
       await previous?.stop()
       const task = new SourceTask(server)
       tasks.push(task)
-      task.offset = previous?.offset
+      task.resume(previous)
       const list = tables.replace(/[^,]+/g, 'public.$&')
       await task.start({ 'database.dbname': name, 'slot.name': name, 'table.include.list': list, ...config })
       return task

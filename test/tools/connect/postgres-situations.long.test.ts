@@ -114,7 +114,7 @@ situation(
     await database.run("select pg_create_logical_replication_slot('failover', 'pgoutput')")
     await database.run('insert into owned select generate_series(10, 9999)')
     const next = new SourceTask(replica)
-    next.offset = task.offset
+    next.resume(task)
     await next.start(all)
     await assertRejects(t, next.has(1), /a replica was promoted that is missing the last captured changes/)
     await database.close()
@@ -131,13 +131,13 @@ situation('takes a snapshot of tables that are added to the config later', 'late
   await task.stop()
   await run('insert into early values (3)')
   const next = new SourceTask(server)
-  next.offset = task.offset
+  next.resume(task)
   await next.start({ ...config, 'table.include.list': 'public.early,public.late' })
   await next.has(2)
   await run('insert into late values (4)')
   await next.has(3)
   await next.stop()
-  t.strictSame(rowsOf(next), ['r 2', 'c 3', 'c 4'])
+  t.strictSame(rowsOf(next), ['c 3', 'r 2', 'c 4'])
 })
 
 situation(
@@ -165,7 +165,7 @@ situation(
       t.strictSame(rows[0], { id: 1 }, `${mode}: the row of the previous table`)
       // A publication for all tables also streams the inserts that the snapshot has already seen.
       t.strictSame(
-        [...new Set(rows.slice(1).map((row) => JSON.stringify(row)))],
+        [...new Set(rows.slice(1).map((row) => JSON.stringify(row)))].sort(),
         ['{"id":1,"note":"new"}', '{"id":2,"note":"new"}', '{"id":3,"note":"later"}'],
         `${mode}: the rows of the new table`,
       )
@@ -315,7 +315,7 @@ situation(
     // PostgreSQL does not resend the unchanged `note` column, and the new task has never read its value.
     await run('update gone_b set n = 1', 'delete from gone_b where id = 2', 'update gone_b set id = 5 where id = 3')
     const next = new SourceTask(server)
-    next.offset = task.offset
+    next.resume(task)
     await next.start(all)
     await run('insert into gone_a values (6)')
     await next.until('the last row', () => rowsOf(next).includes('c 6'), 60_000)

@@ -73,9 +73,7 @@ export async function roundTrip(
   const replace = async (): Promise<void> => {
     await task.stop()
     records.push(...task.records)
-    const { offset } = task
-    task = new SourceTask(server)
-    task.offset = offset
+    task = new SourceTask(server).resume(task)
     await task.start(config)
   }
   await task.start(config)

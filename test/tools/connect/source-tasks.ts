@@ -3,7 +3,7 @@ import { systemClock } from '../../../lib/common/system-deps.ts'
 import { silentLogger } from '../../../lib/node/start/process/logger.ts'
 import { postgresChanges } from '../../../lib/tools/connect/connectors/postgres-changes.ts'
 import { settingValues } from '../../../lib/tools/connect/settings.ts'
-import type { Data, SourceCoordinates, SourceRecord } from '../../../lib/tools/connect/types.ts'
+import type { Data, SourceCoordinates, SourcePosition, SourceRecord } from '../../../lib/tools/connect/types.ts'
 import { until, within } from '../../support/waiting.ts'
 import type { DatabaseServer } from './databases.ts'
 
@@ -19,6 +19,7 @@ export const taskTexts = ({ port }: DatabaseServer, config: Readonly<Record<stri
       'database.user': 'postgres',
       'database.dbname': 'postgres',
       'topic.prefix': 'shop',
+      'status.update.interval.ms': '200',
       ...config,
     }),
   )
@@ -33,6 +34,8 @@ export class SourceTask {
   /** The reasons why rows were skipped. If undefined, a bad row fails the task. */
   readonly rejected: string[] | undefined
   offset: SourceCoordinates | undefined
+  /** The offsets of the other source partitions. Without them, `offset` looks like an offset of Samsa 0.6. */
+  ledger = new Map<string, SourcePosition>()
   readonly #server: DatabaseServer
   readonly #end = new AbortController()
   #done: Promise<void> = Promise.resolve()
@@ -40,6 +43,13 @@ export class SourceTask {
   constructor(server: DatabaseServer, tolerance: 'none' | 'all' = 'none') {
     this.#server = server
     this.rejected = tolerance === 'all' ? [] : undefined
+  }
+
+  /** Takes over the stored state of a stopped task. */
+  resume(previous: SourceTask | undefined): this {
+    this.offset = previous?.offset
+    this.ledger = new Map(previous?.ledger)
+    return this
   }
 
   async start(config: Readonly<Record<string, string>>, limit = Infinity): Promise<void> {
@@ -53,6 +63,8 @@ export class SourceTask {
       clock: systemClock,
       report: (detail) => this.reports.push(detail),
       offset: () => this.offset,
+      offsets: () => [...this.ledger.values()],
+      warn: (text) => this.reports.push(text),
       reject: (reason) => {
         if (this.rejected === undefined) return Promise.reject(reason)
         this.rejected.push(reason.message)
@@ -64,6 +76,9 @@ export class SourceTask {
         const records = batch.filter((item) => 'topic' in item)
         this.records.push(...records)
         this.batches.push(records.length)
+        for (const { position } of batch.filter((item) => Object.keys(item.position.partition).length > 1))
+          if (position.offset === null) this.ledger.delete(JSON.stringify(position.partition))
+          else this.ledger.set(JSON.stringify(position.partition), position as SourcePosition)
         const position = batch.at(-1)?.position
         this.offset = position?.offset
         if (position !== undefined) await source.stored?.([position])

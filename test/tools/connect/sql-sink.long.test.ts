@@ -66,7 +66,7 @@ function testSink(t: Test, url: string): void {
     )
     await write(sink, record('events', null, { id: 3, 'odd "`name': true, amount: 5 }))
     await write(sink, record('events', null, { id: 4, amount: 5.5 }))
-    t.strictSame(await rowsOf(database, 'select id, note, amount from events order by id'), [
+    t.strictSame(await rowsOf(database, 'select id, note, cast(amount as float) from events order by id'), [
       "1|it's; drop table events --|null",
       '2|null|null',
       '3|null|5',
@@ -248,10 +248,10 @@ function testExistingTables(t: Test, url: string): void {
     await database.close()
   })
 
-  t.test('infers one time unit for all schemaless numbers that are written to a timestamp column', async (t) => {
+  t.test('uses the configured unit for all schemaless numbers that are written to a timestamp column', async (t) => {
     const database = await openDatabase(parseAddress(url))
     await database.run(`create table moments (id int, at ${kind === 'mysql' ? 'datetime' : 'timestamp'})`)
-    const sink = await open(url, { 'auto.evolve': 'false' })
+    const sink = await open(url, { 'auto.evolve': 'false', 'time.units': 'milliseconds' })
     const moments = ['1970-01-01 01:00:00', '2999-12-31 00:00:00', '2026-12-24 19:00:00', '9999-12-31 23:59:59']
     const rows = moments.map((text, id) => record('moments', null, { id, at: Date.parse(`${text}Z`) }))
     await write(sink, ...rows)

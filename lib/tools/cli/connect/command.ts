@@ -31,5 +31,12 @@ export function addConnect(program: CliCommand): void {
   declareRestart(connect).handler(loadChange, 'restart')
   declareChange(connect, 'pause', 'pause connectors').handler(loadChange, 'pause')
   declareChange(connect, 'resume', 'resume paused connectors').handler(loadChange, 'resume')
+  declareRestCommand(connect, 'snapshot', 'send all rows of captured tables again, while changes continue to stream')
+    .argument('<name>', 'change data capture connector')
+    .argument('<tables...>', 'tables, as SCHEMA.TABLE')
+    .dryRunOption()
+    .examples('samsa connect snapshot shop-changes public.orders')
+    .handler(async () => (await load()).connectSnapshot)
+  declareChange(connect, 'dismiss', 'clear the stored warnings of change data capture').handler(loadChange, 'dismiss')
   declareChange(connect, 'delete', 'delete connectors, but keep their offsets').handler(loadChange, 'delete')
 }

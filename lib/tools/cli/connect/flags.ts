@@ -37,13 +37,13 @@ export type ConnectFlags = FlagsOf<typeof declareRestCommand>
 
 export const declareChange = (
   connect: CliCommand,
-  name: 'restart' | 'pause' | 'resume' | 'delete',
+  name: 'restart' | 'pause' | 'resume' | 'delete' | 'dismiss',
   description: string,
 ) =>
   declareRestCommand(connect, name, description)
     .argument('<names...>', 'connectors')
     .dryRunOption()
-    .examples(`samsa connect ${name} orders-to-postgres`)
+    .examples(`samsa connect ${name} ${name === 'dismiss' ? 'shop-changes' : 'orders-to-postgres'}`)
 
 export const declareRestart = (connect: CliCommand) =>
   declareChange(connect, 'restart', 'restart the tasks of connectors').option('--failed', 'only tasks that have failed')

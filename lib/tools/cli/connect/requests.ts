@@ -192,10 +192,11 @@ const changes = {
   restart: { done: 'Restarted', method: 'POST', path: '/restart' },
   pause: { done: 'Paused', method: 'PUT', path: '/pause' },
   resume: { done: 'Resumed', method: 'PUT', path: '/resume' },
+  dismiss: { done: 'Dismissed the warnings of', method: 'DELETE', path: '/warnings' },
   delete: { done: 'Deleted', method: 'DELETE', path: '' },
 } as const
 
-/** Restarts, pauses, resumes or deletes connectors. */
+/** Restarts, pauses, resumes or deletes connectors, or dismisses their warnings. */
 export async function connectChange(
   change: keyof typeof changes,
   names: readonly string[],
@@ -204,7 +205,7 @@ export async function connectChange(
   const { done, method, path } = changes[change]
   if (flags.dryRun === true) {
     for (const name of names) await callWorker<Status>(flags, 'GET', `${pathOf(name)}/status`)
-    const would = names.map((name) => `${change} ${name}.`)
+    const would = names.map((name) => `${change === 'dismiss' ? 'dismiss the warnings of' : change} ${name}.`)
     showPreview({ json: { names }, would, notChecked: [permission] }, flags)
     return exit.ok
   }
@@ -214,5 +215,23 @@ export async function connectChange(
     if (flags.json !== true) print(`${done} ${name}.`)
   }
   if (flags.json === true) printJson(names)
+  return exit.ok
+}
+
+/** Requests a new snapshot of tables. */
+export async function connectSnapshot(
+  name: string,
+  tables: readonly string[],
+  flags: ConnectChangeFlags,
+): Promise<number> {
+  const path = `${pathOf(name)}/snapshot?dryRun=${flags.dryRun === true}`
+  const json = await callWorker<object>(flags, 'POST', path, { tables })
+  if (flags.dryRun === true)
+    showPreview(
+      { json, would: tables.map((table) => `send all rows of ${table} again.`), notChecked: [permission] },
+      flags,
+    )
+  else if (flags.json === true) printJson(json)
+  else print(`Requested a snapshot of ${tables.join(', ')}. "samsa connect status ${name}" shows its progress.`)
   return exit.ok
 }

@@ -62,7 +62,7 @@ export const effects: Readonly<Record<string, Rule<Effect>>> = {
   ...reads('config', 'describe'),
   ...all(byConfigs, 'config', 'set', 'unset'),
   ...reads('connect', 'validate', 'list', 'status'),
-  ...changes('connect', 'run', 'add', 'restart', 'pause', 'resume'),
+  ...changes('connect', 'run', 'add', 'restart', 'pause', 'resume', 'snapshot', 'dismiss'),
   ...destroys('connect', 'delete'),
   ...reads('debug', 'bundle'),
   ...reads('group', 'list', 'describe', 'members', 'lag'),

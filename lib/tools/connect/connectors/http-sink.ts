@@ -65,8 +65,17 @@ export const httpSink = defineSink({
   name: 'http-sink',
   classes: ['io.aiven.kafka.connect.http.HttpSinkConnector', 'io.confluent.connect.http.HttpSinkConnector'],
   settings,
-  otherKeys:
-    /^(confluent\..*|request\.body\.format|ssl\.enabled|max\.(outstanding\.records|retries)|(kafka\.)?retry\.backoff\.ms)$/,
+  ignoredKeys: [
+    'confluent.license',
+    'confluent.topic.bootstrap.servers',
+    'confluent.topic.replication.factor',
+    'max.outstanding.records',
+    'max.retries',
+    'retry.backoff.ms',
+    'kafka.retry.backoff.ms',
+    'request.body.format=string',
+    'ssl.enabled=false',
+  ],
   check: (config) =>
     config['http.authorization.type'] === 'oauth2' && config['oauth2.access.token.url'] === null
       ? { 'oauth2.access.token.url': 'http.authorization.type=oauth2 needs the URL of a token endpoint.' }
@@ -94,16 +103,19 @@ class HttpSink implements Sink {
       batch = []
     }
     for (const record of records) {
+      const isSent = record.value.data !== null || config['behavior.on.null.values'] === 'delete'
       let url: string
       try {
-        url = expandUrl(config['http.url'], record)
+        url = expandUrl(config['http.url'], record, isSent ? this.#context.warn : undefined)
         if (record.value.data === null && config['behavior.on.null.values'] === 'fail')
           throw new TypeError('The record has no value.')
       } catch (error) {
         await reject(record, error as Error)
         continue
       }
-      if (batch.length === this.#batchSize || url !== batchUrl || record.value.data === null) await flush()
+      const changesType = config['http.headers.content.type'] === null && isJson(batch[0] ?? record) !== isJson(record)
+      if (batch.length === this.#batchSize || url !== batchUrl || record.value.data === null || changesType)
+        await flush()
       batchUrl = url
       if (record.value.data !== null) batch.push(record)
       else if (config['behavior.on.null.values'] === 'delete') await this.#send('DELETE', url, [record])
@@ -161,9 +173,9 @@ class HttpSink implements Sink {
 
   async #headers(records: readonly SinkRecord[]): Promise<Headers> {
     const { config } = this.#context
-    const isJson = records.every(({ value }) => typeof value.data === 'object')
     const headers = new Headers({
-      'content-type': config['http.headers.content.type'] ?? (isJson ? 'application/json' : 'text/plain'),
+      'content-type':
+        config['http.headers.content.type'] ?? (records.every(isJson) ? 'application/json' : 'text/plain'),
     })
     const more = [...config['http.headers.additional'], ...config.headers.split(config['header.separator'])]
     for (const header of more) {
@@ -195,11 +207,14 @@ class HttpSink implements Sink {
   }
 }
 
+const isJson = ({ value }: SinkRecord): boolean => typeof value.data === 'object'
+
 /** Fills in the URL template. Throws if a value would change the structure of the path. */
-function expandUrl(template: string, { topic, key, value }: SinkRecord): string {
+function expandUrl(template: string, { topic, key, value }: SinkRecord, warn?: (text: string) => void): string {
   return template.replace(/\$\{([^}]+)\}/g, (_, name: string) => {
     const field = isFields(value.data) ? value.data[name] : undefined
     const data = name === 'topic' ? topic : name === 'key' ? key.data : field
+    if ((data ?? null) === null) warn?.(`records of ${topic} have no ${name}, so "null" was used for it in http.url`)
     const text = plainText(data ?? null)
     if (text === '' || text === '.' || text === '..')
       throw new TypeError(`The ${name} "${text}" cannot be used in a URL.`)

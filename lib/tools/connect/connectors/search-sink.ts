@@ -61,8 +61,23 @@ export const searchSink = defineSink({
     'io.aiven.kafka.connect.opensearch.OpenSearchSinkConnector',
   ],
   settings,
-  otherKeys:
-    /^(type\.name|schema\.ignore|topic\.schema\.ignore|compact\.map\.entries|linger\.ms|max\.(in\.flight\.requests|buffered\.records|retries)|retry\.backoff\.ms|flush\.(timeout\.ms|synchronously)|connection\.(timeout\.ms|compression)|bulk\.size\.bytes|auto\.create\.indices\.at\.start|data\.stream\.timestamp\.field)$/,
+  ignoredKeys: [
+    'type.name',
+    'schema.ignore=true',
+    'topic.schema.ignore',
+    'compact.map.entries=true',
+    'linger.ms',
+    'max.in.flight.requests',
+    'max.buffered.records',
+    'max.retries',
+    'retry.backoff.ms',
+    'flush.timeout.ms',
+    'flush.synchronously',
+    'connection.timeout.ms',
+    'connection.compression',
+    'bulk.size.bytes',
+    'auto.create.indices.at.start',
+  ],
   open: (context) => Promise.resolve(new SearchSink(context)),
 })
 
@@ -106,6 +121,7 @@ class SearchSink implements Sink {
         if (lines !== undefined) operations.push({ record, index, lines })
       } catch (error) {
         if (!config['drop.invalid.message']) await reject(record, error as Error)
+        else this.#context.warn(`drop.invalid.message skipped records of ${record.topic}: ${(error as Error).message}`)
       }
     }
     for (let start = 0; start < operations.length; start += config['batch.size'])
@@ -121,11 +137,15 @@ class SearchSink implements Sink {
     const left: unknown[] = []
     for (const [position, { record, index, lines }] of operations.entries()) {
       const { status, error } = outcomes[position] ?? { status: 503 }
-      // An update has no version, so a conflict does not prove that the index has it, and a retry must keep its order.
-      const isUpdate = lines.startsWith('{"update"')
+      // Upserts and their deletes have no version, so a conflict proves nothing, and a retry must keep their order.
+      const isUpdate = this.#context.config['write.method'] === 'upsert' && !lines.startsWith('{"create"')
       if (isUpdate && left.length > 0) continue
       const conflict = 409
       const isStored = status < 300 || (status === conflict && !isUpdate) || (status === 404 && error === undefined)
+      if (status === conflict && Number(/current version \[(\d+)\]/.exec(error?.reason ?? '')?.[1]) > record.offset)
+        this.#context.warn(
+          `index ${index} ignored records of ${record.topic} because their documents have higher versions: this is harmless after a restart, but loses updates if the topic was recreated or its keys have moved to other partitions`,
+        )
       const isStream = !this.#streams.has(index) && onlyCreates.test(error?.reason ?? '')
       if (isStream) this.#streams.add(index)
       if (!isStored && (isStream || status !== 400 || serverErrors.test(error?.type ?? ''))) left.push(error)
@@ -189,11 +209,14 @@ class SearchSink implements Sink {
     const ignoresKey = isStream || config['key.ignore'] || config['topic.key.ignore'].includes(topic)
     if (!ignoresKey && key === null) throw new TypeError('The record has no key, and key.ignore is false.')
     const _id = ignoresKey ? `${topic}+${partition}+${offset}` : plainText(key)
-    const version = ignoresKey ? {} : { version: offset, version_type: 'external' }
+    const version =
+      ignoresKey || config['write.method'] === 'upsert' ? {} : { version: offset, version_type: 'external' }
     const line = (json: unknown): string => `${formatJson(json)}\n`
     if (value === null) {
       const behavior = config['behavior.on.null.values']
       if (behavior === 'fail') throw new TypeError('The record has no value: see behavior.on.null.values.')
+      if (behavior === 'delete' && ignoresKey)
+        this.#context.warn(`tombstones of ${topic} delete nothing, because keys are ignored`)
       return behavior === 'ignore' || ignoresKey ? undefined : line({ delete: { _index, _id, ...version } })
     }
     if (!isFields(value)) throw new TypeError('The record value must be an object to be indexed as a document.')
@@ -205,6 +228,10 @@ class SearchSink implements Sink {
       const available = Object.fromEntries(Object.entries(document).filter(([name]) => !isUnavailable(value[name])))
       return line({ update: { _index, _id, retry_on_conflict: 3 } }) + line({ doc: available, doc_as_upsert: true })
     }
+    if (Object.values(value).some(isUnavailable))
+      this.#context.warn(
+        `documents in ${_index} received a placeholder for an unchanged large value: set write.method=upsert`,
+      )
     return line({ index: { _index, _id, ...version } }) + line(document)
   }
 

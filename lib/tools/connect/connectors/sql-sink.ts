@@ -10,7 +10,8 @@ import {
   type SinkRecord,
 } from '../types.ts'
 import { type DatabaseAddress, parseAddress } from './sql/address.ts'
-import { applySteps, idOf, type Step } from './sql/apply.ts'
+import { applySteps, withImmediateConstraints } from './sql/apply.ts'
+import { idOf, type Step } from './sql/batching.ts'
 import { type Change, toChange } from './sql/changes.ts'
 import type { Database } from './sql/database.ts'
 import { classifyError, isDisconnected, isTemporary } from './sql/error-kinds.ts'
@@ -18,6 +19,10 @@ import { OffsetTable } from './sql/offsets.ts'
 import { sqlSettings } from './sql/settings.ts'
 import { type InsertMode, Table } from './sql/table.ts'
 import { TaskConnection } from './sql/task-connection.ts'
+import { parseTimeUnits, unitsOfColumn } from './sql/time-units.ts'
+
+/** The keys that are passed to the driver, which rejects the parameters that it does not implement. */
+const driverParameter = /^connection\.(?!(?:url|user|username|password|attempts|provider)$)(\w+)$/
 
 /** The SQL sink connector. See docs/connect.md. */
 export const sqlSink = defineSink({
@@ -28,13 +33,31 @@ export const sqlSink = defineSink({
     'io.debezium.connector.jdbc.JdbcSinkConnector',
   ],
   settings: sqlSettings,
-  otherKeys:
-    /^(max\.retries|retry\.backoff\.ms|connection\.(\w+|backoff\.ms|pool\..*)|dialect\.name|table\.types|hibernate\..*)$/,
+  ignoredKeys: [
+    'max.retries',
+    'retry.backoff.ms',
+    'connection.attempts',
+    'connection.backoff.ms',
+    'connection.provider',
+    'connection.pool.min_size',
+    'connection.pool.max_size',
+    'connection.pool.acquire_increment',
+    'connection.pool.timeout',
+    'dialect.name',
+    'table.types',
+  ],
+  dynamicKeys: (texts) => [...texts.keys()].filter((key) => driverParameter.test(key)),
+  usesTypes: true,
   check(config, texts) {
     try {
       addressOf(config, texts)
     } catch (error) {
       return { 'connection.url': (error as Error).message }
+    }
+    try {
+      parseTimeUnits(config['time.units'])
+    } catch (error) {
+      return { 'time.units': (error as Error).message }
     }
     const { 'insert.mode': mode, 'pk.mode': key } = config
     if (!/^[\w.]*$/.test(config['offsets.table']))
@@ -87,8 +110,6 @@ class SqlSink implements Sink {
   /** The connection that the cached tables belong to. */
   #database: Database | undefined
   readonly #tables = new Map<string, Table>()
-  /** The time units of each topic's table. */
-  readonly #units = new Map<string, Map<string, bigint>>()
   /** Maps each table name to the full name that it had before PostgreSQL truncated it. */
   readonly #names = new Map<string, string>()
 
@@ -115,7 +136,7 @@ class SqlSink implements Sink {
       await this.#connection.use((database) => this.#write(database, records, progress))
       this.#offsets?.learn(progress)
     } catch (error) {
-      const fault = error instanceof OrderError ? undefined : classifyError(error)
+      const fault = error instanceof OrderError || error instanceof ConfigError ? undefined : classifyError(error)
       if (fault !== 'pause' && fault !== 'table') throw error
       // Reconnect, because after a failover only a new connection reaches the new primary.
       await this.close()
@@ -135,27 +156,45 @@ class SqlSink implements Sink {
     if (database !== this.#database) this.#tables.clear()
     this.#database = database
     const steps = await this.#plan(database, records)
-    await database.run('begin')
-    try {
-      await this.#offsets?.store(database, progress)
-      const mode = this.#context.config['insert.mode'] as InsertMode
-      const waiting = await applySteps(database, steps, mode, this.#context.reject)
-      if (waiting.size > 0) throw new OrderError(waiting)
-      // If the response is lost, the next write finds unexpected offsets in the table, and the task restarts.
-      await database.run('commit')
-    } catch (error) {
-      if (!isDisconnected(error)) await database.run('rollback').catch(() => undefined)
-      throw error
+    const rejected = new Set<SinkRecord>()
+    const reject = (record: SinkRecord, error: Error): Promise<void> => {
+      rejected.add(record)
+      return this.#context.reject(record, error)
+    }
+    const mode = this.#context.config['insert.mode'] as InsertMode
+    // A deferred constraint fails at the commit, which names no record. The second attempt finds that record.
+    for (const constraints of ['deferred', 'immediate']) {
+      let isCommitting = false
+      await database.run('begin')
+      try {
+        await this.#offsets?.store(database, progress)
+        const target = constraints === 'deferred' ? database : await withImmediateConstraints(database)
+        const waiting = await applySteps(
+          target,
+          steps.filter(({ record }) => !rejected.has(record)),
+          mode,
+          reject,
+        )
+        if (waiting.size > 0) throw new OrderError(waiting)
+        isCommitting = true
+        // If the response is lost, the next write finds unexpected offsets in the table, and the task restarts.
+        await database.run('commit')
+        return
+      } catch (error) {
+        if (!isDisconnected(error)) await database.run('rollback').catch(() => undefined)
+        const isViolation = isCommitting && ['reference', 'unique', 'record'].includes(classifyError(error) ?? '')
+        if (!isViolation || constraints === 'immediate') throw error
+      }
     }
   }
 
   /** Converts records to steps, and creates or alters tables as needed. */
   async #plan(database: Database, records: readonly SinkRecord[]): Promise<readonly Step[]> {
-    const { config, reject } = this.#context
+    const { config, reject, warn } = this.#context
     const changes: (Change & Pick<Step, 'record' | 'table'>)[] = []
     for (const record of records) {
       try {
-        const change = toChange(record, config)
+        const change = toChange(record, config, warn)
         if (change === undefined) continue
         const table = this.#tableOf(database, record.topic, [...change.key.keys()])
         table.need(change.row ?? change.key)
@@ -171,6 +210,7 @@ class SqlSink implements Sink {
         const values = [...table.convert(key).values()]
         steps.push({ record, table, key: values, id: idOf(table, values), row: row && table.convert(row) })
       } catch (error) {
+        if (error instanceof ConfigError) throw error
         await reject(record, error as Error)
       }
     }
@@ -184,18 +224,18 @@ class SqlSink implements Sink {
   #tableOf(database: Database, topic: string, keys: readonly string[]): Table {
     const cached = this.#tables.get(topic)
     if (cached !== undefined) return cached
-    const { config, texts } = this.#context
+    const { config, texts, warn } = this.#context
     const isDebezium = texts.get('connector.class')?.startsWith('io.debezium.') === true
     const name = config['table.name.format'].replaceAll('${topic}', isDebezium ? topic.replaceAll('.', '_') : topic)
     const isBasic = config['schema.evolution'] === 'basic'
-    const units = this.#units.get(topic) ?? new Map<string, bigint>()
-    this.#units.set(topic, units)
+    const units = parseTimeUnits(config['time.units'])
     const table = new Table(database, name.split('.').slice(-2), keys, {
       mayCreate: isBasic || config['auto.create'],
       mayExtend: isBasic || config['auto.evolve'],
       isUnquoted: /never|false/.test(config['quote.sql.identifiers']),
       maxRows: config['batch.size'],
-      units,
+      unitsOf: (name, column) => unitsOfColumn(units, name, column, warn),
+      warn,
     })
     const other = this.#names.get(table.name) ?? name
     if (other.toLowerCase() !== name.toLowerCase())
@@ -213,7 +253,7 @@ class SqlSink implements Sink {
 function addressOf(config: Context['config'], texts: Context['texts']): DatabaseAddress {
   const { 'connection.url': url, 'connection.user': user, 'connection.password': password } = config
   const parameters = [...texts].flatMap(([key, value]) => {
-    const name = /^connection\.(?!(?:url|user|username|password|attempts|provider)$)(\w+)$/.exec(key)?.[1]
+    const name = driverParameter.exec(key)?.[1]
     return name === undefined ? [] : [[name, value] as const]
   })
   try {

@@ -2,6 +2,7 @@
 import type { Cluster } from '../../../client/cluster.ts'
 import type { ConsumedRecord } from '../../../client/consumer/fetched-batches.ts'
 import type { SchemaType } from '../../../schema/types.ts'
+import type { DroppedTypes } from '../type-header.ts'
 import { ConfigError, type Part } from '../types.ts'
 import type { RegistrySession, RegistrySettings } from './session.ts'
 
@@ -17,6 +18,18 @@ export const registryConverters: ReadonlyMap<string, SchemaType> = new Map([
  * functions that they return convert one record, and a failure there is a bad record.
  */
 export class RegistryConverter {
+  readonly droppedTypes: DroppedTypes
+  readonly options: readonly string[] = [
+    'schema.registry.url',
+    'basic.auth.user.info',
+    'schema.registry.basic.auth.user.info',
+    'basic.auth.credentials.source=user_info',
+    'basic.auth.credentials.source=url',
+    'auto.register.schemas',
+    'use.latest.version',
+    'key.subject.name.strategy',
+    'value.subject.name.strategy',
+  ]
   readonly #settings: RegistrySettings
   #session: RegistrySession | undefined
 
@@ -35,6 +48,7 @@ export class RegistryConverter {
       setting('schema.registry.url'),
       setting('basic.auth.user.info') ?? setting('schema.registry.basic.auth.user.info'),
     )
+    this.droppedTypes = type === 'PROTOBUF' && (registers || !usesLatest) ? 'debezium' : 'none'
     this.#settings = { type, part, url, choice: registers ? 'register' : usesLatest ? 'latest' : 'lookUp' }
   }
 

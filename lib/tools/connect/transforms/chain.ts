@@ -4,12 +4,13 @@ import { settingNames, type ResolvedConfig, settingValues } from '../settings.ts
 import { ConfigError, type ConnectRecord, setting } from '../types.ts'
 import type { Definition, Transform } from './definition.ts'
 import { fieldTransforms } from './fields.ts'
+import { eventRouter } from './outbox.ts'
 import { recordTransforms, wholeMatch } from './records.ts'
 
 type Predicate = (record: ConnectRecord) => boolean
 type Definitions<T> = Readonly<Record<string, Definition<T>>>
 
-const transforms: Definitions<Transform> = { ...fieldTransforms, ...recordTransforms }
+const transforms: Definitions<Transform> = { ...fieldTransforms, ...recordTransforms, EventRouter: eventRouter }
 
 const predicates: Definitions<Predicate> = {
   TopicNameMatches: {
@@ -43,7 +44,7 @@ const common = {
 } as const
 
 /** Returns a function that applies a config's transforms, and the names of all their settings. Throws ConfigError. */
-export function transformChain(texts: ResolvedConfig) {
+export function transformChain(texts: ResolvedConfig, warn: (text: string) => void = () => undefined) {
   const names: string[] = []
   const make = <T>(kind: 'transform' | 'predicate', alias: string, definitions: Definitions<T>) => {
     const prefix = `${kind}s.${alias}.`
@@ -57,7 +58,7 @@ export function transformChain(texts: ResolvedConfig) {
       )
     names.push(...settingNames({ ...common, ...definition.settings }).map((name) => prefix + name))
     const config = settingValues(definition.settings, texts, prefix)
-    return { apply: definition.make(config, side === 'Key' ? 'key' : 'value'), predicate, negate }
+    return { apply: definition.make(config, side === 'Key' ? 'key' : 'value', warn), predicate, negate }
   }
   const predicatesByAlias = new Map(
     splitList(texts.get('predicates') ?? '').map((alias) => [alias, make('predicate', alias, predicates).apply]),

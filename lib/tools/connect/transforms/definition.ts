@@ -1,5 +1,6 @@
 /** The definition of a single message transform (SMT), and helpers for changing the fields of keys and values. */
 import type { ConfigValues } from '../../../config/define.ts'
+import { ExactNumber } from '../json.ts'
 import { perSchema } from '../schema-json.ts'
 import type { ConnectRecord, Data, Field, Part, Schema, Settings } from '../types.ts'
 
@@ -13,7 +14,7 @@ export type Transform = <R extends ConnectRecord>(record: R) => R | undefined
 export interface Definition<T, S extends Settings = Settings> {
   readonly settings: S
   /** Creates an instance. Throws ConfigError. */
-  make(config: ConfigValues<S>, side: Side): T
+  make(config: ConfigValues<S>, side: Side, warn: (text: string) => void): T
 }
 
 /** Defines a transform of whole records. */
@@ -50,6 +51,7 @@ export function isFields(data: Data | undefined): data is Fields {
     typeof data === 'object' &&
     data !== null &&
     !Array.isArray(data) &&
+    !((data as object) instanceof ExactNumber) &&
     !Buffer.isBuffer(data) &&
     !((data as object) instanceof Date)
   )
@@ -93,6 +95,8 @@ export function withEntries(entries: readonly Entry[], added: readonly Entry[]):
   return [...entries.filter(([name]) => added.every(([field]) => field !== name)), ...added]
 }
 
+const maxShapes = 1000
+
 /** Returns a function that builds an object from entries. The result has a schema if the original part had one. */
 export function objectMaker(): (before: Schema | undefined, entries: readonly Entry[]) => Part {
   // Records with the same fields share their schema.
@@ -104,7 +108,9 @@ export function objectMaker(): (before: Schema | undefined, entries: readonly En
     const names = entries.map(([name]) => name).join('\0')
     let schema = cache.get(names)
     if (schema === undefined) {
-      const fields = entries.map(([field, value, own]): Field => ({ ...(own ?? inferredSchema(value)), field }))
+      const typed = entries.filter(([, , own]) => own !== undefined || before.isPartial !== true)
+      const fields = typed.map(([field, value, own]): Field => ({ ...(own ?? inferredSchema(value)), field }))
+      if (cache.size >= maxShapes) cache.clear()
       cache.set(names, (schema = { ...before, type: 'struct', fields }))
     }
     return { data, schema }

@@ -1,4 +1,5 @@
 /** Kafka Connect's transforms of keys and values. */
+import { ExactNumber } from '../json.ts'
 import { dayMs, logicalTypes, perSchema } from '../schema-json.ts'
 import {
   ConfigError,
@@ -32,6 +33,15 @@ function pairs(name: string, members: readonly string[]): ReadonlyMap<string, st
 
 function castTo(data: Data, to: string): Data {
   if (data === null) return null
+  if (data instanceof ExactNumber)
+    return castTo(
+      to === 'string'
+        ? data.text
+        : to.startsWith('int') && !/e/i.test(data.text)
+          ? BigInt(data.text.replace(/\..*/, ''))
+          : Number(data.text),
+      to,
+    )
   const time = data instanceof Date ? (to === 'string' ? data.toISOString() : data.getTime()) : data
   const plain = Buffer.isBuffer(time) ? time.toString('base64') : time
   if (typeof plain === 'object') throw new TypeError(`Cannot cast an object or an array to ${to}.`)
@@ -50,7 +60,8 @@ function castTo(data: Data, to: string): Data {
 
 function masked(data: Data, replacement: string | null): Data {
   if (typeof data === 'string') return replacement ?? ''
-  if (typeof data === 'number' || typeof data === 'bigint') return castTo(replacement ?? 0, 'float64')
+  if (typeof data === 'number' || typeof data === 'bigint' || data instanceof ExactNumber)
+    return castTo(replacement ?? 0, 'float64')
   if (typeof data === 'boolean') return false
   if (data === null || data instanceof Date) return data && new Date(0)
   return Buffer.isBuffer(data) ? Buffer.alloc(0) : Array.isArray(data) ? [] : {}
@@ -111,7 +122,7 @@ const timestampConverter = defineForPart(
     if (type === 'string' && pattern === '') throw new ConfigError('target.type=string needs a format.')
     const format = dateFormat(pattern)
     const factor = perMs[precision as keyof typeof perMs]
-    const convert = (data: Data): Data => {
+    const convert = (data: Data, { schema }: Part): Data => {
       if (data === null) return null
       const date =
         data instanceof Date ? data : typeof data === 'string' ? format.parse(data) : new Date(Number(data) / factor)
@@ -119,14 +130,15 @@ const timestampConverter = defineForPart(
       if (type === 'string') return format.format(date)
       if (type === 'unix') return Math.floor(date.getTime() * factor)
       const day = Math.floor(date.getTime() / dayMs) * dayMs
-      if (type === 'Time') return date.getTime() - day
+      // Without a schema, only a Date tells a sink the unit.
+      if (type === 'Time') return schema === undefined ? new Date(date.getTime() - day) : date.getTime() - day
       return type === 'Date' ? new Date(day) : date
     }
     const schema = timestampTypes[type as keyof typeof timestampTypes]
     return (part) =>
       field === ''
-        ? { data: convert(part.data), schema: part.schema && schema }
-        : entriesOf(part).map((entry) => (entry[0] === field ? [field, convert(entry[1]), schema] : entry))
+        ? { data: convert(part.data, part), schema: part.schema && schema }
+        : entriesOf(part).map((entry) => (entry[0] === field ? [field, convert(entry[1], part), schema] : entry))
   },
 )
 

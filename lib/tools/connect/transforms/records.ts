@@ -1,5 +1,6 @@
 /** Transforms of whole records: topics, headers, keys, and Debezium's change events. */
-import { ConfigError, type Data, type Header, setting } from '../types.ts'
+import { isDeepStrictEqual } from 'node:util'
+import { ConfigError, type ConnectRecord, type Data, type Header, setting } from '../types.ts'
 import { dateFormat } from './date-format.ts'
 import {
   defineTransform,
@@ -19,6 +20,13 @@ export function wholeMatch(name: string, pattern: string, flags = ''): RegExp {
   } catch (error) {
     throw new ConfigError(`${name}: ${(error as Error).message}`)
   }
+}
+
+/** Returns a function that replaces matching names, with Java's syntax for groups. Throws ConfigError. */
+export function topicRouter(key: string, regex: string, replacement: string): (name: string) => string {
+  const pattern = wholeMatch(key, regex)
+  const target = replacement.replace(/\$\{(\w+)\}/g, '$$<$1>').replaceAll('$0', '$$&')
+  return (name) => name.replace(pattern, target)
 }
 
 const headerFrom = defineTransform(
@@ -95,24 +103,31 @@ const extractNewRecordState = defineTransform(
     'add.headers': setting('list', '', 'The metadata to add as headers.'),
     'add.headers.prefix': setting('string', '__', 'The prefix of the added headers.'),
   },
-  (config) => {
+  (config, _, warn) => {
     const { 'drop.tombstones': drops, 'delete.handling.mode': earlier } = config
     const mode = config['delete.tombstone.handling.mode']
     const isEarlier = drops !== null || earlier !== null
     const keepsTombstones = isEarlier ? drops === false : mode === 'tombstone' || mode === 'rewrite-with-tombstone'
     const rewrites = isEarlier ? earlier === 'rewrite' : mode.startsWith('rewrite')
-    const nullsDeletions = isEarlier ? earlier === 'none' : mode === 'delete-to-tombstone'
+    const nullsDeletions = isEarlier ? earlier === 'none' : mode === 'delete-to-tombstone' || mode === 'tombstone'
     const readFields = metadataReader(config['add.fields'], config['add.fields.prefix'])
     const readHeaders = metadataReader(config['add.headers'], config['add.headers.prefix'])
     const toObject = objectMaker()
+    /** The previous record if it was a delete that has become a tombstone, so that a second one is redundant. */
+    let converted: ConnectRecord | undefined
     return (record) => {
       const { data: event, schema } = record.value
-      if (event === null) return keepsTombstones ? record : undefined
+      const isRedundant = converted?.topic === record.topic && isDeepStrictEqual(converted.key.data, record.key.data)
+      converted = undefined
+      if (event === null) return keepsTombstones && !isRedundant ? record : undefined
       if (!isFields(event) || !('op' in event) || !('after' in event || 'before' in event)) return record
+      if (event['op'] === 't')
+        return void warn(`ExtractNewRecordState drops the truncate event of ${record.topic}, so copies keep their rows`)
       const isDeleted = event['op'] === 'd'
       if (isDeleted && !rewrites && !nullsDeletions) return undefined
       const headers = readHeaders(event).map(([key, data]): Header => ({ key, data }))
       const changed = { ...record, headers: [...(record.headers ?? []), ...headers] }
+      if (isDeleted && nullsDeletions && !isEarlier) converted = record
       if (isDeleted && nullsDeletions) return { ...changed, value: { data: null } }
       const side = isDeleted ? 'before' : 'after'
       const row = { data: event[side] ?? null, schema: fieldSchemas(schema)[side] }
@@ -151,9 +166,8 @@ export const recordTransforms = {
       replacement: setting('string', undefined, 'The new topic name. $1 refers to the first capture group.'),
     },
     ({ regex, replacement }) => {
-      const pattern = wholeMatch('regex', regex)
-      const target = replacement.replace(/\$\{(\w+)\}/g, '$<$1>').replaceAll('$0', '$$&')
-      return (record) => ({ ...record, topic: record.topic.replace(pattern, target) })
+      const route = topicRouter('regex', regex, replacement)
+      return (record) => ({ ...record, topic: route(record.topic) })
     },
   ),
 

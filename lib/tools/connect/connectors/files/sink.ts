@@ -17,7 +17,7 @@ export const fileSink = defineSink({
     file: setting('string', undefined, 'The file to append to.'),
     ...fileSettings,
   },
-  async open({ config, reject }) {
+  async open({ config, reject, warn }) {
     const { file: path, format, 'csv.delimiter': delimiter } = config
     const file = await open(path, 'a+')
     // Pipes and devices, such as /dev/stdout, do not support fsync.
@@ -31,6 +31,9 @@ export const fileSink = defineSink({
         throw new TypeError('The CSV format needs record values that are objects.')
       const fields = toJson(data, undefined) as Readonly<Record<string, unknown>>
       const heading = names === undefined ? formatCsv((names = Object.keys(fields)), delimiter) : ''
+      for (const name of Object.keys(fields))
+        if (!names.includes(name))
+          warn(`field ${name} is not written, because the first line of ${path} has no such column`)
       const cells = names.map((name) => formatCell(fields[name]))
       return heading + formatCsv(cells, delimiter)
     }

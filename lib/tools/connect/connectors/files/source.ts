@@ -33,7 +33,7 @@ export const fileSource = defineSource({
   name: 'file-source',
   classes: ['org.apache.kafka.connect.file.FileStreamSourceConnector'],
   settings,
-  otherKeys: /^batch\.size$/,
+  ignoredKeys: ['batch.size'],
   open: (context) => Promise.resolve(new FileSource(context)),
 })
 

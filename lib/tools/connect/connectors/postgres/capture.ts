@@ -2,15 +2,19 @@
 import type { ConfigValues } from '../../../../config/define.ts'
 import { nearest } from '../../../../common/nearest.ts'
 import { wholeMatch } from '../../transforms/records.ts'
-import type { Table, TableName } from './catalog.ts'
+import { dotted, type Table, type TableName } from './catalog.ts'
 import type { postgresSettings } from './settings.ts'
 
 type Config = ConfigValues<typeof postgresSettings>
+
+/** The settings that select tables. */
+const choices = ['schema.include.list', 'schema.exclude.list', 'table.include.list', 'table.exclude.list'] as const
 
 /** The capture filters of one config. The constructor throws ConfigError for an invalid regular expression. */
 export class Capture {
   readonly #hasSchema: (name: string) => boolean
   readonly #hasTable: (name: string) => boolean
+  readonly #isAllowed: (name: string) => boolean
   readonly #hasColumn: (name: string) => boolean
   readonly #isSnapshot: (name: string) => boolean
   readonly #keys: readonly { readonly table: RegExp; readonly columns: readonly string[] }[]
@@ -20,6 +24,7 @@ export class Capture {
     this.#config = config
     this.#hasSchema = matcher(config, 'schema')
     this.#hasTable = matcher(config, 'table')
+    this.#isAllowed = matcher({ ...config, 'table.include.list': [] }, 'table')
     this.#hasColumn = matcher(config, 'column')
     const snapshots = config['snapshot.include.collection.list']
     const snapshotPattern =
@@ -45,28 +50,54 @@ export class Capture {
    * its parent table's name if only the parent is included, or if `publish.via.partition.root` is set.
    */
   nameOf(table: TableName & Partial<Pick<Table, 'ancestors'>>): TableName | undefined {
-    const names = [table, ...(table.ancestors ?? [])].filter(
-      (candidate) => this.#hasSchema(candidate.schema) && this.#hasTable(nameOf(candidate)),
-    )
-    return this.#config['publish.via.partition.root'] ? names.at(-1) : names[0]
+    const chain = [table, ...(table.ancestors ?? [])]
+    const matches = (name: TableName): boolean => this.#hasSchema(name.schema) && this.#hasTable(dotted(name))
+    const name = this.#config['publish.via.partition.root']
+      ? chain.findLast(matches)
+      : chain.find((candidate) => matches(candidate) || !this.#isAllowed(dotted(candidate)))
+    return name !== undefined && matches(name) ? { schema: name.schema, table: name.table } : undefined
   }
 
-  hasSnapshot(table: TableName): boolean {
-    return this.#isSnapshot(nameOf(table))
+  /** The table selection settings as JSON. */
+  get choice(): string {
+    return JSON.stringify(Object.fromEntries(choices.map((key) => [key, this.#config[key]])))
+  }
+
+  /** Returns the filters with an earlier `choice`. */
+  withChoice(choice = '{}'): Capture {
+    return new Capture({ ...this.#config, ...(JSON.parse(choice) as object) })
+  }
+
+  /** Returns whether the config asks for the existing rows of a table. */
+  hasSnapshot(table: Table): boolean {
+    return (
+      !['never', 'no_data'].includes(this.#config['snapshot.mode']) &&
+      this.#isSnapshot(dotted(this.nameOf(table) ?? table))
+    )
+  }
+
+  /** Returns a warning for each captured table that has excluded partitions. */
+  excludedPartitions(tables: readonly Table[]): readonly string[] {
+    const parents = tables.flatMap((table) =>
+      this.nameOf(table) === undefined ? table.ancestors.flatMap((parent) => this.nameOf(parent) ?? []) : [],
+    )
+    return [...new Set(parents.map(dotted))].map(
+      (name) => `table.exclude.list omits partitions of ${name}, which publish.via.partition.root=true would capture`,
+    )
   }
 
   hasColumn(table: TableName, column: string): boolean {
-    return this.#hasColumn(`${nameOf(table)}.${column}`)
+    return this.#hasColumn(`${dotted(table)}.${column}`)
   }
 
   /** Returns the key columns from `message.key.columns`, or undefined if the table's own key is used. */
   keysOf(table: TableName): readonly string[] | undefined {
-    return this.#keys.find((override) => override.table.test(nameOf(table)))?.columns
+    return this.#keys.find((override) => override.table.test(dotted(table)))?.columns
   }
 
   /** Returns a warning for each entry of `table.include.list` that matches no table. */
   unmatchedIncludes(tables: readonly TableName[]): readonly string[] {
-    const names = tables.map(nameOf)
+    const names = tables.map(dotted)
     return this.#config['table.include.list'].flatMap((entry) => {
       const pattern = wholeMatch('table.include.list', entry, 'i')
       if (names.some((name) => pattern.test(name))) return []
@@ -75,8 +106,6 @@ export class Capture {
     })
   }
 }
-
-const nameOf = ({ schema, table }: TableName): string => `${schema}.${table}`
 
 /**
  * Builds an include/exclude filter. As in Debezium, patterns match whole names and ignore case. An empty include list

@@ -15,6 +15,12 @@ export interface Table extends TableName {
   readonly isPartitioned: boolean
   /** The tables that this table is a partition of, from its parent up to the root. */
   readonly ancestors: readonly TableName[]
+  /** The ids of the transactions that attached this table and its ancestors, or an empty string. */
+  readonly attachment: string
+  /** Whether this table has certainly been a partition since its creation. */
+  readonly isCreatedAsPartition: boolean
+  /** The number of the table's file, which changes when the table is rewritten. */
+  readonly file: number
   /** The columns that identify a deleted row: the replica identity index, or else the primary key. */
   readonly keys: readonly string[]
   /** The table's REPLICA IDENTITY setting. */
@@ -26,6 +32,14 @@ export interface Table extends TableName {
     readonly isGenerated: boolean
     /** Whether this is a generated column that is not stored, and therefore can never be published. */
     readonly isVirtual: boolean
+    /** The column's position, which is never reused. */
+    readonly number: number
+    /** The id of the transaction that last altered the column. */
+    readonly version: string
+    /** Whether the column was added with a default value for the existing rows. */
+    readonly hasBackfill: boolean
+    /** The labels if the column holds an enum. */
+    readonly labels: readonly string[] | null
   })[]
 }
 
@@ -40,14 +54,19 @@ export interface Published extends TableName {
 }
 
 /** Reads the definitions of all tables, or of one table. */
-export function readTables(client: PgClient, only?: TableName): Promise<readonly Table[]> {
-  const which =
-    only === undefined ? '' : `and n.nspname = ${literal(only.schema)} and c.relname = ${literal(only.table)}`
+export function readTables(client: PgClient, id?: number): Promise<readonly Table[]> {
+  const which = id === undefined ? '' : `and c.oid = ${id}`
+  // ATTACH PARTITION updates the catalog rows of all user columns, but not those of system columns.
+  const isCreatedAsPartition = `c.relispartition and exists (select from pg_attribute a, pg_attribute s where a.attrelid = c.oid
+    and a.attinhcount > 0 and s.attrelid = c.oid and s.attnum = -1 and a.xmin = s.xmin and a.cmin = s.cmin)`
   const names = "json_build_object('schema', an.nspname, 'table', ac.relname)"
   const isIdentity = "case c.relreplident when 'i' then i.indisreplident else i.indisprimary end"
   return readJson(
     client,
     `select c.oid::int8 as id, n.nspname as schema, c.relname as table, c.relkind = 'p' as "isPartitioned",
+        c.relfilenode::int8 as file, ${isCreatedAsPartition} as "isCreatedAsPartition",
+        coalesce((select string_agg(i.xmin::text, ' ' order by i.inhrelid) from pg_partition_ancestors(c.oid) a
+          join pg_inherits i on i.inhrelid = a.relid), '') as attachment,
         case c.relreplident when 'd' then 'default' when 'i' then 'index' when 'f' then 'full' else 'nothing' end as identity,
         exists (select from pg_index i where i.indrelid = c.oid and c.relreplident <> 'n' and ${isIdentity}
           and i.indimmediate and i.indisvalid) as "hasUsableKey",
@@ -57,6 +76,9 @@ export function readTables(client: PgClient, only?: TableName): Promise<readonly
           join pg_attribute a on a.attrelid = c.oid and array_position(i.indkey::int2[], a.attnum) < i.indnkeyatts
           where i.indrelid = c.oid and ${isIdentity}), '[]') as keys,
         coalesce((select json_agg(json_build_object('name', a.attname, 'typeId', a.atttypid::int8, 'modifier', a.atttypmod,
+            'number', a.attnum, 'version', a.xmin::text, 'hasBackfill', a.atthasmissing,
+            'labels', (select json_agg(enumlabel order by enumsortorder) from pg_type t join pg_enum e
+              on e.enumtypid in (t.oid, t.typelem, t.typbasetype) where t.oid = a.atttypid),
             'isGenerated', a.attgenerated <> '', 'isVirtual', a.attgenerated = 'v') order by a.attnum)
           from pg_attribute a where a.attrelid = c.oid and a.attnum > 0 and not a.attisdropped), '[]') as columns
       from pg_class c join pg_namespace n on n.oid = c.relnamespace
@@ -132,38 +154,56 @@ export async function readState(client: PgClient, slot: string, backend: number)
   const [state] = await readJson<{
     readonly keeps: string | null
     readonly waitsFor: string | null
-    /** A checksum that changes whenever tables or publications change. */
-    readonly tables: string
   }>(
     client,
     `select (select pg_size_pretty(pg_wal_lsn_diff(
           case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_lsn() end, restart_lsn))
         from pg_replication_slots where slot_name = ${literal(slot)}) as keeps,
       (select string_agg(format('the open transaction of process %s (%s), started at %s', pid, application_name, xact_start), ', ')
-        from pg_stat_activity where pid = any (pg_blocking_pids(${backend}))) as "waitsFor",
-      (select md5(string_agg(concat_ws(' ', oid, relname, relnamespace, relreplident, relnatts, relispartition), ',' order by oid))
-        from pg_class where relkind in ('r', 'p') and relpersistence = 'p') ||
+        from pg_stat_activity where pid = any (pg_blocking_pids(${backend}))) as "waitsFor"`,
+  )
+  return state
+}
+
+/** Returns a checksum that changes whenever tables, their columns or publications change. */
+export async function readChecksum(client: PgClient): Promise<string> {
+  const [state] = await readJson<{ readonly tables: string }>(
+    client,
+    `select (select md5(string_agg(concat_ws(' ', oid, xmin, relnamespace::regnamespace,
+            (select sum(a.xmin::text::int8) from pg_attribute a where attrelid = c.oid and attnum > 0)), ',' order by oid))
+          from pg_class c where relkind in ('r', 'p') and relpersistence = 'p') ||
+        (select coalesce(sum(xmin::text::int8), 0) from pg_enum) ||
         (select md5(string_agg(concat_ws(' ', indexrelid, indisvalid), ',' order by indexrelid)) from pg_index i
           join pg_class c on c.oid = i.indrelid where (indisprimary or indisreplident) and relpersistence = 'p') ||
         (select coalesce(md5(string_agg(p::text, ',' order by oid)), '') from pg_publication p) ||
         (select coalesce(md5(string_agg(concat_ws(' ', prpubid, prrelid), ',' order by oid)), '') from pg_publication_rel) as tables`,
   )
-  return state
+  return state?.tables ?? ''
 }
 
 /**
  * Creates a slot, replacing an invalidated slot of the same name, and returns its starting LSN. The open transaction on
  * `replication` then sees the rows as of that LSN.
  */
-export async function createSlot(
-  client: PgClient,
-  replication: PgClient,
-  name: string,
-  kind: 'TEMPORARY' | '' = '',
-): Promise<number> {
+export async function createSlot(client: PgClient, replication: PgClient, name: string): Promise<number> {
   await dropSlot(client, name)
+  return useSlotSnapshot(replication, quote(name))
+}
+
+/**
+ * Waits for all running transactions, and returns the LSN as of which the transaction that has just begun on
+ * `replication` sees the rows.
+ */
+export async function useFreshSnapshot(replication: PgClient): Promise<number> {
+  const name = `samsa_${replication.processID}`
+  const start = await useSlotSnapshot(replication, `${name} TEMPORARY`)
+  await replication.query({ text: `select pg_drop_replication_slot('${name}')` })
+  return start
+}
+
+async function useSlotSnapshot(replication: PgClient, slot: string): Promise<number> {
   const { rows } = await replication.query({
-    text: `CREATE_REPLICATION_SLOT ${quote(name)} ${kind} LOGICAL pgoutput USE_SNAPSHOT`,
+    text: `CREATE_REPLICATION_SLOT ${slot} LOGICAL pgoutput USE_SNAPSHOT`,
   })
   return lsnOf((rows[0] as { readonly consistent_point: string }).consistent_point)
 }
@@ -184,6 +224,20 @@ export async function readJson<T>(client: PgClient, query: string): Promise<read
   })
   const [[json] = ['[]']] = rows as readonly (readonly [string])[]
   return JSON.parse(json) as readonly T[]
+}
+
+/** The statement that begins a transaction with one consistent view. */
+export const beginSnapshot = 'begin isolation level repeatable read read only'
+
+/** Returns the transactions that a query sees, as "XMIN:XMAX:XID,XID…". */
+export async function currentSnapshot(client: PgClient): Promise<string> {
+  const [row] = await readJson<{ readonly text: string }>(client, 'select pg_current_snapshot()::text as text')
+  return row?.text ?? ''
+}
+
+/** Formats a table name as the config does. */
+export function dotted({ schema, table }: TableName): string {
+  return `${schema}.${table}`
 }
 
 /** Quotes an SQL identifier. */

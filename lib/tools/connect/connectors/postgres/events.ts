@@ -30,6 +30,8 @@ export interface EventTable extends TableName {
   readonly isIncluded: (column: string) => boolean
   /** Reports a value that a converter may not be able to represent. */
   readonly warn: (reason: string) => void
+  /** Whether the converter writes a null array like an empty one. */
+  readonly losesNullArrays: boolean
 }
 
 /** A changed row. The kind `r` is a row that was read by a snapshot. */
@@ -59,8 +61,7 @@ const sourceSchema: Schema = {
 
 /** The parts of a query that reads the values missing from a change. */
 export interface MissingValues {
-  readonly columns: string
-  readonly table: string
+  readonly columns: readonly string[]
   readonly condition: string
   readonly values: readonly Cell[]
   /** Returns the complete row, given the query's result. */
@@ -73,6 +74,11 @@ interface IndexedColumn extends Column, ValueType {
 }
 
 type RowData = Readonly<Record<string, Data>>
+
+/** Returns a table's topic. As in Debezium, characters that a topic name cannot contain become underscores. */
+export function topicOf(prefix: string, { schema, table }: TableName): string {
+  return `${prefix}.${schema}.${table}`.replace(/[^\w.-]/g, '_')
+}
 
 /** Builds the change events of one table. */
 export class TableEvents {
@@ -90,7 +96,7 @@ export class TableEvents {
 
   constructor(eventTable: EventTable, options: ValueOptions) {
     const { prefix, database, schema, table, columns, keys, isIncluded } = eventTable
-    const topic = `${prefix}.${schema}.${table}`
+    const topic = topicOf(prefix, eventTable)
     const all = columns.map((column, index) => ({ ...column, index, ...valueType(column, options) }))
     const fieldOf = ({ name, schema }: IndexedColumn): Field => ({
       ...schema,
@@ -140,7 +146,7 @@ export class TableEvents {
    * need them if the row's key changed, if they may never have seen the row (`mayBeUnseen`), or if the type has no
    * placeholder.
    */
-  queryFor({ before, after }: Row, { schema, table }: TableName, mayBeUnseen: boolean): MissingValues | undefined {
+  queryFor({ before, after }: Row, mayBeUnseen: boolean): MissingValues | undefined {
     if (after?.includes(undefined) !== true) return undefined
     const isNew = mayBeUnseen || (before !== undefined && this.idOf(before) !== this.idOf(after))
     const missing = this.#columns.filter(
@@ -152,8 +158,7 @@ export class TableEvents {
     if (missing.length === 0 || identity.length === 0) return undefined
     const comparisons = identity.map(({ name }, index) => `${quote(name)} = $${index + 1}`)
     return {
-      columns: missing.map(({ name }) => quote(name)).join(),
-      table: quoted({ schema, table }),
+      columns: missing.map(({ name }) => name),
       condition: comparisons.join(' and '),
       values: identity.map(({ value }) => value),
       fill: (fetched) =>
@@ -223,10 +228,16 @@ export class TableEvents {
     // Use null if the column's type has no placeholder. That happens only if the row has since been deleted, which a
     // later event reports.
     if (cell === undefined) return unavailableValue(schema) ?? null
+    if (cell === null && schema.type === 'array' && this.#table.losesNullArrays)
+      this.#table.warn(`${this.#topic} has null in column ${name}, which Protobuf writes as an empty array`)
     if (cell === null) return null
     if (schema.name === decimalName && !/\d$/.test(cell))
       this.#table.warn(
         `${this.#topic} has ${cell} in column ${name}, which JsonConverter writes as null. Set decimal.handling.mode=string to keep it.`,
+      )
+    if (schema.type === 'array' && cell.startsWith('['))
+      this.#table.warn(
+        `${this.#topic} has an array in column ${name} whose lower bound is not 1, and records omit that bound`,
       )
     try {
       return read(cell)

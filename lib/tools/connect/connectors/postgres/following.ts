@@ -1,110 +1,243 @@
-/** Streams changes from a replication slot. */
-import type { PgClient } from '../pg.ts'
-import { quoted } from './catalog.ts'
+/** Streams changes from a replication slot, and interleaves them with catalog checks and snapshots. */
+import { BackfillJob, chunkRows } from './backfill.ts'
+import { dotted, quoted, readLogEnd } from './catalog.ts'
 import type { ChangeEvent, Origin } from './events.ts'
+import { missingRows, outdatedColumn, removedRows, repeatSnapshot } from './gaps.ts'
+import type { KnownTable } from './ledger.ts'
 import { readMissing } from './missing-values.ts'
-import type { RowChange } from './pgoutput.ts'
 import type { LogOffset } from './offsets.ts'
-import type { Followed, Recorder, Step } from './recorder.ts'
-import type { ReplicationStream } from './replication.ts'
+import type { Relation, RowChange } from './pgoutput.ts'
+import type { Step } from './recorder.ts'
+import type { ReplicationStream, StreamMessage } from './replication.ts'
+import { type Route, routeOf } from './routing.ts'
+import type { Session } from './snapshot.ts'
 
-/**
- * Yields change events, and returns when tables have changed so that the caller reconnects. `others` holds the OIDs of
- * the tables that are not captured.
- */
-export async function* followChanges(
-  client: PgClient,
-  stream: ReplicationStream,
-  start: LogOffset,
-  others: Set<number>,
-  recorder: Recorder,
-): AsyncGenerator<Step<LogOffset>, undefined> {
-  const { config } = recorder.context
-  const tables = new Map<number, Followed | undefined>()
-  const skipped = new Set<string>(config['skipped.operations'])
-  const { covered = 0 } = start
-  let { lsn, changes } = start
-  let origin: Origin = { snapshot: 'false', ts_ms: 0, txId: start.transaction, lsn }
-  let isOpen = false
+/** A table in the stream. Its route is valid for one revision in the ledger, and below the LSN `until`. */
+interface StreamedTable {
+  readonly relation: Relation
+  readonly route?: Route | undefined
+  readonly revision?: number | undefined
+  readonly until: number
+}
+
+/** Follows one replication stream. The caller must close it. */
+export class Follower {
+  readonly #session: Session
+  readonly #stream: ReplicationStream
+  readonly #start: LogOffset
+  readonly #tables = new Map<number, StreamedTable>()
   /** Rows that were deleted before their missing values could be read. Their changes up to the delete are skipped. */
-  const gone = new Set<string>()
-  const offset = (): LogOffset => ({ ...start, lsn, transaction: origin.txId ?? 0, changes })
-  for (;;) {
-    const events: ChangeEvent[] = []
-    for (const message of await stream.next()) {
-      const isAlreadySent = origin.txId === start.transaction && changes < start.changes
-      switch (message.kind) {
-        case 'begin':
-          origin = { snapshot: 'false', ts_ms: message.time, txId: message.transactionId, lsn: message.lsn }
-          changes = 0
-          isOpen = true
-          break
-        case 'commit':
-          lsn = message.end
-          isOpen = false
-          break
-        case 'idle':
-          if (isOpen || message.end <= lsn) break
-          lsn = message.end
-          if (events.length === 0) yield { events, offset: offset() }
-          break
-        case 'again':
-          yield { events, offset: offset() }
-          return
-        case 'relation': {
-          const { relation } = message
-          const followed = await recorder.followed(client, relation)
-          tables.set(relation.id, followed)
-          if (isAlreadySent) break
-          if (followed === undefined) others.add(relation.id)
-          else if (others.has(relation.id)) {
-            // The table was renamed into the captured set, so its existing rows still need a snapshot.
-            yield { events, offset: { ...offset(), unread: JSON.stringify([quoted(relation)]) } }
-            return
-          }
-          break
-        }
-        case 'truncate':
-          if (!isAlreadySent) for (const id of message.relationIds) recorder.truncate(events, tables.get(id), origin)
-          break
-        default: {
-          changes++
-          const table = tables.get(message.relationId)
-          if (table === undefined || isAlreadySent || skipped.has(message.kind)) break
-          await addChange(events, client, table, message, origin, recorder, gone, (origin.lsn ?? 0) <= covered)
+  readonly #gone = new Set<string>()
+  #events: ChangeEvent[] = []
+  #origin: Origin & { readonly lsn: number; readonly txId: number }
+  #lsn: number
+  #changes: number
+  #covered: number
+  #isOpen = false
+  #isCheckDue = true
+  #hasIdled = false
+  #job: BackfillJob | undefined
+
+  constructor(session: Session, stream: ReplicationStream, start: LogOffset) {
+    this.#session = session
+    this.#stream = stream
+    this.#start = start
+    this.#origin = { snapshot: 'false', ts_ms: 0, txId: start.transaction, lsn: start.lsn }
+    this.#lsn = start.lsn
+    this.#changes = start.changes
+    this.#covered = start.covered ?? 0
+  }
+
+  /** Yields change events. `applyRequests` is called at each check. Returns if the stream needs other publications. */
+  async *follow(applyRequests: () => void): AsyncGenerator<Step> {
+    const { ledger, surveyor } = this.#session
+    const publications = surveyor.survey.plan.names.toSorted().join()
+    let streamed = 0
+    for (;;) {
+      if (this.#isCheckDue) yield* this.#check(applyRequests)
+      if (surveyor.survey.plan.names.toSorted().join() !== publications) return
+      if (this.#events.length > 0 || this.#hasIdled || ledger.hasMarks) yield this.#step()
+      this.#job?.reach(this.#isOpen ? this.#origin.lsn : this.#lsn)
+      if (this.#job?.isActive === true && (streamed >= chunkRows || !this.#stream.hasMessages)) {
+        streamed = 0
+        yield* this.#advance(this.#job)
+        continue
+      }
+      for (const message of await this.#stream.next()) {
+        streamed++
+        if (!('relationId' in message)) await this.#handle(message)
+        else if (this.#changes++ >= this.#sentChanges) {
+          if (ledger.pending.size > 0) yield* this.#orderWithSnapshot(message)
+          await this.#addChange(message)
         }
       }
     }
-    if (events.length > 0) yield { events, offset: offset() }
   }
-}
 
-/** Adds the events for one change. See `followChanges` for `gone`, and `LogOffset.covered` for `isCovered`. */
-async function addChange(
-  events: ChangeEvent[],
-  client: PgClient,
-  table: Followed,
-  change: RowChange,
-  origin: Origin,
-  recorder: Recorder,
-  gone: Set<string>,
-  isCovered: boolean,
-): Promise<void> {
-  const row = table.events.withOldValues(change)
-  const [before, after] = [row.before, row.after].map(
-    (cells) => cells && `${change.relationId} ${table.events.idOf(cells)}`,
-  )
-  const hasLeft = before !== undefined && before !== after
-  if (hasLeft) gone.delete(before)
-  if (row.kind === 'c') gone.delete(after ?? '')
-  else if (after !== undefined && gone.has(after)) return
-  const missing = table.events.queryFor(row, table.table, isCovered)
-  const values = missing && (await readMissing(client, missing, origin.txId ?? 0, recorder.context.clock))
-  if (missing === undefined) await recorder.add(events, table.events, row, origin)
-  else if (values !== undefined)
-    await recorder.add(events, table.events, { ...row, after: missing.fill(values) }, origin)
-  else {
-    gone.add(after ?? '')
-    if (hasLeft) await recorder.add(events, table.events, { kind: 'd', before: row.before }, origin)
+  close(): void {
+    this.#job?.close()
+  }
+
+  /** The number of changes of the current transaction that an earlier connection has delivered. */
+  get #sentChanges(): number {
+    return this.#origin.txId === this.#start.transaction ? this.#start.changes : 0
+  }
+
+  get #offset(): LogOffset {
+    const changes = Math.max(this.#changes, this.#sentChanges)
+    return { ...this.#start, lsn: this.#lsn, transaction: this.#origin.txId, changes, covered: this.#covered }
+  }
+
+  #step(): Step {
+    this.#hasIdled = false
+    return { events: this.#events.splice(0), offset: this.#offset }
+  }
+
+  async *#check(applyRequests: () => void): AsyncGenerator<Step> {
+    const { ledger, surveyor } = this.#session
+    this.#isCheckDue = false
+    await surveyor.refresh(this.#offset)
+    applyRequests()
+    if (surveyor.survey.plan.statements.length > 0) {
+      yield { ...this.#step(), mustCommit: true }
+      await surveyor.publish()
+      await surveyor.refresh(this.#offset)
+    }
+    if (this.#job?.isClosed === false) return
+    const tables = [...ledger.pending.values()].filter(
+      ({ coverage, snapshot }) => coverage !== 'none' || snapshot?.reason !== 'added',
+    )
+    const job = (this.#job = tables.length === 0 ? undefined : new BackfillJob(this.#session, tables))
+    void job?.prepared.then(() => this.#stream.notifyAt(job.start))
+  }
+
+  async *#advance(job: BackfillJob): AsyncGenerator<Step> {
+    if (this.#events.length > 0) yield this.#step()
+    for await (const events of job.advance()) yield { events, offset: this.#offset }
+    this.#covered = await readLogEnd(this.#session.client)
+  }
+
+  /** Makes sure that a change and the unfinished snapshot of its table are delivered in a valid order. */
+  async *#orderWithSnapshot({ relationId, kind }: RowChange): AsyncGenerator<Step> {
+    const { pending } = this.#session.ledger
+    const job = this.#job
+    job?.noteTransaction(this.#origin.txId)
+    if (job === undefined || pending.get(relationId)?.keys.length !== 0) return
+    // Without a key, the snapshot's LSN decides whether it contains this change.
+    await job.prepared
+    job.reach(this.#origin.lsn)
+    if (kind === 'c') return
+    // The snapshot has the row's older state, which must come first. Its offsets must not count this change yet.
+    this.#changes--
+    while (job.isActive && pending.get(relationId)?.snapshot?.view !== undefined) yield* this.#advance(job)
+    this.#changes++
+  }
+
+  async #handle(message: Exclude<StreamMessage, RowChange>): Promise<void> {
+    switch (message.kind) {
+      case 'begin':
+        this.#origin = { snapshot: 'false', ts_ms: message.time, txId: message.transactionId, lsn: message.lsn }
+        this.#changes = 0
+        this.#isOpen = true
+        return
+      case 'commit':
+        this.#lsn = message.end
+        this.#isOpen = false
+        return
+      case 'idle':
+        if (this.#isOpen || message.end <= this.#lsn) return
+        this.#lsn = message.end
+        this.#hasIdled = true
+        return
+      case 'check':
+        this.#isCheckDue = true
+        return
+      case 'relation':
+        return this.#describe(message.relation)
+      case 'truncate':
+        if (this.#changes >= this.#sentChanges) for (const id of message.relationIds) await this.#truncate(id)
+    }
+  }
+
+  /** Accepts a table's description. The ledger must then be at least as new, or the table could be unknown in it. */
+  async #describe(relation: Relation): Promise<void> {
+    const { surveyor } = this.#session
+    this.#tables.set(relation.id, { relation, until: 0 })
+    await surveyor.include(relation, this.#origin.txId, this.#offset)
+  }
+
+  async #routeOf(id: number): Promise<Route | undefined> {
+    const table = this.#tables.get(id)
+    const { revision, former } = this.#session.ledger.tables.get(id) ?? {}
+    const { lsn } = this.#origin
+    if (table === undefined || (lsn < table.until && table.revision === revision)) return table?.route
+    const route = await routeOf(this.#session, table.relation, lsn)
+    const until = former !== undefined && lsn < former.until ? former.until : Infinity
+    this.#tables.set(id, { relation: table.relation, route, revision, until })
+    return route
+  }
+
+  async #truncate(id: number): Promise<void> {
+    const { context, ledger } = this.#session
+    const route = await this.#routeOf(id)
+    const known = ledger.tables.get(id)
+    if (known?.name !== undefined && known.name !== route?.name) this.#miss(known, known.name, 'd')
+    if (route === undefined) return
+    const isPart = route.name !== dotted(route.relation)
+    if (!isPart && !context.config['skipped.operations'].includes('t'))
+      return void this.#events.push(route.events.truncation(this.#origin, context.clock.now()))
+    const reason = isPart ? `in ${route.name}` : 'because skipped.operations=t suppresses the event'
+    const text = `${quoted(route.relation)} was truncated, but downstream copies keep its rows ${reason}`
+    ledger.addGap({ name: route.name, kind: 'surplus', text })
+  }
+
+  /** Handles a change that does not reach its table's current topic, because the table had another name then. */
+  #miss(table: KnownTable, name: string, kind: RowChange['kind']): void {
+    const { ledger, capture } = this.#session
+    const { snapshot } = table
+    const cause = `${dotted(table)} was changed under another name`
+    if (kind !== 'c' && (snapshot?.reason !== 'added' || snapshot.rows > 0)) ledger.addGap(removedRows(name, cause))
+    if (snapshot?.rows === 0 && snapshot.view === undefined) return
+    if (!table.isPartitioned && capture.hasSnapshot(table)) repeatSnapshot(ledger, table, cause)
+    else ledger.addGap(missingRows(name, cause))
+  }
+
+  async #addChange(change: RowChange): Promise<void> {
+    const { context, ledger } = this.#session
+    if (context.config['skipped.operations'].includes(change.kind)) return
+    const route = await this.#routeOf(change.relationId)
+    const known = ledger.tables.get(change.relationId)
+    if (known?.name !== undefined && known.name !== route?.name) this.#miss(known, known.name, change.kind)
+    else if (change.kind === 'c' && known?.keys.length === 0) {
+      const awaitsView = known.snapshot !== undefined && known.snapshot.view === undefined
+      if (awaitsView || this.#origin.lsn < (known.insertsFrom ?? 0)) return
+    }
+    if (route === undefined) return
+    const isPending = known?.isPartitioned === true ? ledger.pending.size > 0 : known?.snapshot !== undefined
+    return this.#addRow(route, change, isPending || this.#origin.lsn <= this.#covered)
+  }
+
+  /** Adds the events for one change. `mayBeUnseen` means that consumers may not have received the row before. */
+  async #addRow({ events, name, relation }: Route, change: RowChange, mayBeUnseen: boolean): Promise<void> {
+    const { client, context, ledger, recorder } = this.#session
+    const origin = this.#origin
+    const row = events.withOldValues(change)
+    const missing = events.queryFor(row, mayBeUnseen)
+    if (missing === undefined && this.#gone.size === 0) return recorder.add(this.#events, events, row, origin)
+    const [before, after = ''] = [row.before, row.after].map((cells) => cells && `${relation.id} ${events.idOf(cells)}`)
+    const hasLeft = before !== undefined && before !== after
+    if (hasLeft) this.#gone.delete(before)
+    if (row.kind === 'c' || hasLeft) this.#gone.delete(after)
+    else if (this.#gone.has(after)) return
+    if (missing === undefined) return recorder.add(this.#events, events, row, origin)
+    const values = await readMissing(client, relation.id, missing, origin.txId, context.clock)
+    if (values?.length === 0)
+      for (const column of missing.columns)
+        ledger.addGap(
+          outdatedColumn(name, column, `${dotted(relation)} was altered before a large value could be read`),
+        )
+    if (values !== undefined) return recorder.add(this.#events, events, { ...row, after: missing.fill(values) }, origin)
+    this.#gone.add(after)
+    if (hasLeft) await recorder.add(this.#events, events, { kind: 'd', before: row.before }, origin)
   }
 }

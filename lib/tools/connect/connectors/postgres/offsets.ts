@@ -2,7 +2,10 @@
 import type { PgClient } from '../pg.ts'
 import { endOfTimeline, type Server, type Slot } from './catalog.ts'
 
-/** A position after a row of the snapshot. `key` is a JSON array of the row's key values as strings. */
+/**
+ * The offset during the initial snapshot. Samsa 0.6 stored the last row here, with its key as a JSON array of strings.
+ * The ledger now holds the progress, so the table is empty.
+ */
 export type SnapshotOffset = {
   readonly table: string
   readonly key: string
@@ -26,7 +29,7 @@ export type LogOffset = {
    * that were no longer in the snapshot.
    */
   readonly covered?: number
-  /** The tables whose changes are streamed but that still need a snapshot, as JSON. */
+  /** The tables that still needed a snapshot in Samsa 0.6, as JSON. */
   readonly unread?: string
 }
 

@@ -69,25 +69,25 @@ export function decodeMessage(bytes: Buffer): Message | undefined {
     case 'R':
       return { kind: 'relation', relation: readRelation(reader) }
     case 'I': {
-      const relationId = reader.int32()
+      const relationId = reader.int32() >>> 0
       reader.letter()
       return { kind: 'c', relationId, after: reader.row() }
     }
     case 'U': {
-      const relationId = reader.int32()
+      const relationId = reader.int32() >>> 0
       const before = reader.letter() === 'N' ? undefined : reader.row()
       if (before !== undefined) reader.letter()
       return { kind: 'u', relationId, before, after: reader.row() }
     }
     case 'D': {
-      const relationId = reader.int32()
+      const relationId = reader.int32() >>> 0
       reader.letter()
       return { kind: 'd', relationId, before: reader.row() }
     }
     case 'T': {
       const count = reader.int32()
       reader.letter()
-      return { kind: 'truncate', relationIds: reader.times(count, () => reader.int32()) }
+      return { kind: 'truncate', relationIds: reader.times(count, () => reader.int32() >>> 0) }
     }
     default:
       return undefined
@@ -95,7 +95,7 @@ export function decodeMessage(bytes: Buffer): Message | undefined {
 }
 
 function readRelation(reader: Reader): Relation {
-  const [id, schema, table] = [reader.int32(), reader.name(), reader.name()]
+  const [id, schema, table] = [reader.int32() >>> 0, reader.name(), reader.name()]
   const isFull = reader.letter() === 'f'
   const columns = reader.times(reader.int16(), () => {
     const isIdentity = reader.letter() !== '\0'

@@ -5,8 +5,20 @@
  */
 import { ConfigError } from '../../types.ts'
 import type { PgClient } from '../pg.ts'
-import { literal, quote, quoted, readJson, readPublished, type Table, type TableName } from './catalog.ts'
+import {
+  literal,
+  quote,
+  quoted,
+  readJson,
+  readPublished,
+  type Published,
+  type Table,
+  type TableName,
+} from './catalog.ts'
 import type { Context } from './recorder.ts'
+
+/** The changes of a table that the publications contain. */
+export type Coverage = 'none' | 'inserts' | 'all'
 
 /** The changes that a connector's publications need. */
 export interface PublicationPlan {
@@ -14,8 +26,14 @@ export interface PublicationPlan {
   readonly names: readonly string[]
   /** The SQL to run. An entry with several statements must run as one transaction. */
   readonly statements: readonly string[]
-  /** The captured tables that are not published yet. */
-  readonly missing: readonly Table[]
+  /** Whether a publication is for all tables. This and the next members describe the current state. */
+  readonly isForAll: boolean
+  /** Whether the publications contain only captured tables. */
+  readonly isExclusive: boolean
+  /** Returns the published changes of a table or, for a partitioned table, of its future partitions. */
+  coverageOf(table: Table): Coverage
+  /** Returns the column list and row filter of a table. */
+  entryOf(table: Table): Published | undefined
   /** Warnings for the user, keyed by subject. */
   readonly warnings: ReadonlyMap<string, string>
 }
@@ -42,7 +60,7 @@ interface Situation {
   /** The tables that were added to the two publications by name. */
   readonly members: readonly Member[]
   /** All tables whose changes the two publications contain, including partitions and the tables of whole schemas. */
-  readonly published: readonly Member[]
+  readonly published: readonly Published[]
   readonly tables: readonly Table[]
   readonly captured: ReadonlySet<Table>
   /** Whether the database has another replication slot, whose reader may use the same publications. */
@@ -81,17 +99,41 @@ export async function planPublications(
   const isFixed = mode === 'disabled' || existing.some(({ isForAll }) => isForAll)
   if (isFixed || (names.includes(main) && !names.includes(situation.insertions)))
     for (const [subject, text] of blockedWrites(situation)) warnings.set(subject, text)
-  if (isFixed) return { names, statements: [], missing: [], warnings }
+  const state = { ...currentState(situation), warnings }
+  if (isFixed) return { names, statements: [], ...state }
   if (!names.includes(main) && mode === 'all_tables' && situation.isSuperuser) {
     const keyless = tables.find((table) => !table.isPartitioned && obstacleOf(table) !== undefined)
     const statements = [`create publication ${quote(main)} for all tables`]
-    if (keyless === undefined) return { names: [main], statements, missing: captured, warnings }
+    if (keyless === undefined) return { names: [main], statements, ...state }
     warnings.set(
       'all tables',
       `publication ${main} contains only the captured tables, because a publication for all tables would make updates of ${quoted(keyless)} fail`,
     )
   }
-  return { ...planMembers(situation), warnings }
+  return { ...planMembers(situation), ...state }
+}
+
+function currentState({
+  existing,
+  members,
+  published,
+  tables,
+  captured,
+}: Situation): Omit<PublicationPlan, 'names' | 'statements' | 'warnings'> {
+  const contains = containsIn([...members, ...published])
+  const entries = new Map(published.map((entry) => [quoted(entry), entry]))
+  const isForAll = existing.some((publication) => publication.isForAll)
+  const coverageOf = (table: Table): Coverage => {
+    const own = existing.filter((publication) => publication.isForAll || contains(publication.name, table))
+    return own.length === 0 ? 'none' : own.some(({ hasUpdates }) => hasUpdates) ? 'all' : 'inserts'
+  }
+  return {
+    isForAll,
+    isExclusive:
+      !isForAll && tables.every((table) => table.isPartitioned || captured.has(table) || coverageOf(table) === 'none'),
+    coverageOf,
+    entryOf: (table) => [table, ...table.ancestors].flatMap((name) => entries.get(quoted(name)) ?? [])[0],
+  }
 }
 
 async function readSituation(
@@ -195,7 +237,7 @@ function leavesByName(tables: readonly Table[]): (name: TableName) => readonly T
  * created, and only if they are in the wrong one or no reader can need them. Both publications are created together,
  * because PostgreSQL looks up a publication as of the time of each change.
  */
-function planMembers(situation: Situation): Omit<PublicationPlan, 'warnings'> {
+function planMembers(situation: Situation): Pick<PublicationPlan, 'names' | 'statements'> {
   const { main, insertions, existing, members, published, tables, captured, isShared, obstacleOf } = situation
   const exists = (name: string): boolean => existing.some((publication) => publication.name === name)
   const isManaged = !exists(main) || exists(insertions)
@@ -214,7 +256,6 @@ function planMembers(situation: Situation): Omit<PublicationPlan, 'warnings'> {
   const dropped = members.filter((member) => isManaged && !(belongsIn(member.publication, member) && isNeeded(member)))
   const [contained, loses] = [containsIn([...members, ...published]), containsIn(dropped)]
   const keeps = containsIn(members.filter((member) => !dropped.includes(member)))
-  const wasPublished = (table: Table): boolean => contained(main, table) || contained(homeOf(table), table)
   const staysPublished = (table: Table): boolean =>
     [main, homeOf(table)].some((name) => keeps(name, table) || (contained(name, table) && !loses(name, table)))
   const isDropped = (table: Table): boolean => loses(main, table) || loses(insertions, table)
@@ -244,7 +285,6 @@ function planMembers(situation: Situation): Omit<PublicationPlan, 'warnings'> {
   return {
     names: isManaged ? both : [main],
     statements: [...(exists(main) ? additions : [additions.join('; ')]), ...(repair === '' ? [] : [repair])],
-    missing: absent.filter((table) => captured.has(table) && !wasPublished(table)),
   }
 }
 

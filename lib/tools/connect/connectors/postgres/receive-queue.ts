@@ -21,6 +21,10 @@ export class ReceiveQueue<T> {
     this.#socket = connection.stream
   }
 
+  get isEmpty(): boolean {
+    return this.#messages.length === 0 && !this.#hasEnded
+  }
+
   add(message: T, bytes: number): void {
     this.#messages.push(message)
     this.#bytes += bytes

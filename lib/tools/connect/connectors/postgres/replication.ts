@@ -9,10 +9,10 @@ import { ReceiveQueue } from './receive-queue.ts'
 const replyMs = 10_000
 
 /**
- * A message of the stream. `idle` means that the server has sent everything committed before `end`. `again` means that
- * tables have changed; see `interrupt`.
+ * A message of the stream. `idle` means that the server has sent everything committed before `end`. `check` means that
+ * the reader should check the catalog.
  */
-export type StreamMessage = Message | { readonly kind: 'idle'; readonly end: number } | { readonly kind: 'again' }
+export type StreamMessage = Message | { readonly kind: 'idle'; readonly end: number } | { readonly kind: 'check' }
 
 /** A logical replication stream. `start` may be called only once. */
 export class ReplicationStream {
@@ -26,6 +26,7 @@ export class ReplicationStream {
    */
   #serverEnd = 0
   #reportedEnd = 0
+  #awaited = Infinity
   /** All changes below this LSN are committed to Kafka. */
   stored = 0
 
@@ -56,9 +57,22 @@ export class ReplicationStream {
     return this.#received.next()
   }
 
-  /** Signals to the reader that it must reconnect. */
-  interrupt(): void {
-    this.#received.add({ kind: 'again' }, 0)
+  /** Whether `next` would return or throw without waiting. */
+  get hasMessages(): boolean {
+    return !this.#received.isEmpty
+  }
+
+  /** Sends an `idle` message to the reader as soon as the server has passed an LSN. */
+  notifyAt(lsn: number): void {
+    this.#awaited = lsn
+    if (this.#serverEnd < lsn) return this.#reply()
+    this.#awaited = Infinity
+    this.#received.add({ kind: 'idle', end: this.#serverEnd }, 0)
+  }
+
+  /** Sends a `check` message to the reader. */
+  requestCheck(): void {
+    this.#received.add({ kind: 'check' }, 0)
   }
 
   close(): void {
@@ -74,6 +88,7 @@ export class ReplicationStream {
       // confirmed.
       const isUrgent = chunk[17] === 1
       if (isUrgent) this.#reply()
+      else if (this.#awaited !== Infinity) this.notifyAt(this.#awaited)
       return
     }
     const message = decodeMessage(chunk.subarray(25))

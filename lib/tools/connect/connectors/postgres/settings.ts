@@ -84,6 +84,11 @@ export const postgresSettings = {
     '',
     'The tables with a custom snapshot query, which is set in snapshot.select.statement.overrides.SCHEMA.TABLE.',
   ),
+  'status.update.interval.ms': setting(
+    'string',
+    '10000',
+    'The interval, at most 10000, for updating the status and checking for new tables.',
+  ),
   'message.key.columns': setting('string', null, 'Custom key columns, as SCHEMA.TABLE:COLUMN,COLUMN;…'),
   'skipped.operations': setting('list', 't', 'The operations that produce no event: c, u, d, t or none.', {
     oneOf: ['c', 'u', 'd', 't', 'none'],

@@ -1,149 +1,174 @@
-/** Takes snapshots of tables. Rows are streamed, so that memory use does not depend on the size of a table. */
-import { loadPg, type PgClient } from '../pg.ts'
-import { literal, quote, quoted, readJson, readLogEnd, readPublished, type Table } from './catalog.ts'
-import type { ChangeEvent } from './events.ts'
-import { isLogOffset, type LogOffset, type Offset } from './offsets.ts'
-import type { Cell, Column } from './pgoutput.ts'
-import { ReceiveQueue } from './receive-queue.ts'
-import type { Recorder, Step } from './recorder.ts'
-
-/** The columns and rows to read from one table. */
-interface RowSource {
-  readonly table: Table
-  readonly columns: readonly Column[]
-  /** The publication's row filter, if any. `query` is a custom snapshot query from the config. */
-  readonly condition: string | null
-  readonly query: string | undefined
-}
-
-/** Rows that were received together. */
-interface RowChunk {
-  readonly rows: readonly (readonly Cell[])[]
-  /** The key of the last row, after which the snapshot can resume. */
-  readonly key: readonly Cell[]
-}
-
-/** Determines what to read from each table, so that the snapshot has the same columns and rows as the change stream. */
-export async function rowSources(
-  client: PgClient,
-  { context: { config, texts }, capture, warn }: Recorder,
-  captured: readonly Table[],
-  publications: readonly string[],
-  onlyPublished: boolean,
-): Promise<readonly RowSource[]> {
-  const published = (await readPublished(client)).filter((entry) => publications.includes(entry.publication))
-  const queries = new Set(config['snapshot.select.statement.overrides'])
-  return captured.flatMap((table) => {
-    const name = capture.nameOf(table) ?? table
-    if (!capture.hasSnapshot(name)) return []
-    const [entry] = [table, ...table.ancestors].flatMap(
-      (candidate) => published.find((other) => quoted(other) === quoted(candidate)) ?? [],
-    )
-    if (entry === undefined) {
-      warn(quoted(table), `changes of ${quoted(table)} are not in the publication ${config['publication.name']}`)
-      if (onlyPublished) return []
-    }
-    const columns = table.columns.filter(
-      (column) =>
-        entry?.columns?.includes(column.name) !== false && (!column.isGenerated || entry?.mayHaveGenerated === true),
-    )
-    const key = [table, name]
-      .map((candidate) => `${candidate.schema}.${candidate.table}`)
-      .find((fullName) => queries.has(fullName))
-    const query = key === undefined ? undefined : texts.get(`snapshot.select.statement.overrides.${key}`)
-    return { table, columns, condition: entry?.rows ?? null, query }
-  })
-}
-
 /**
- * Reads the snapshot, resuming after `resumeFrom`. The last step has the offset `end`, where streaming starts. A
- * transaction must be open.
+ * Reads the rows of tables, and stores the progress in the ledger. Rows are streamed, so that memory use does not
+ * depend on the size of a table.
+ *
+ * A table with a key may be read at any later time, because replaying its changes restores each row's final state.
+ * A table without a key must deliver each row once, so it is always read as of one database snapshot, its view.
  */
-export async function* readSnapshot(
-  client: PgClient,
-  recorder: Recorder,
-  sources: readonly RowSource[],
-  tables: readonly Table[],
-  resumeFrom: Offset | undefined,
-  end: LogOffset,
-): AsyncGenerator<Step<Offset>> {
-  const { capture, context } = recorder
-  const isAddition = isLogOffset(resumeFrom)
-  const first = isAddition ? 0 : sources.findIndex(({ table }) => quoted(table) === resumeFrom?.table)
-  let last: readonly ChangeEvent[] = []
-  let offset: Offset = end
-  for (const [index, source] of sources.entries()) {
-    if (index < first) continue
-    const { table, columns } = source
-    const name = capture.nameOf(table) ?? table
-    const target = tables.find((candidate) => quoted(candidate) === quoted(name))
-    const events = recorder.eventsOf({ ...name, columns, isFull: true }, table.keys, target)
-    const after =
-      !isAddition && resumeFrom?.table === quoted(table) ? (JSON.parse(resumeFrom.key) as string[]) : undefined
-    const unread = JSON.stringify(sources.slice(index).map((candidate) => quoted(candidate.table)))
-    for await (const { rows, key } of readRows(client, source, after)) {
-      if (last.length > 0) yield { events: last, offset }
+import { loadPg, type PgClient } from '../pg.ts'
+import { classifyError, isDisconnected } from '../sql/error-kinds.ts'
+import { currentSnapshot, dotted, literal, quote, quoted, readJson, readTables } from './catalog.ts'
+import type { ChangeEvent } from './events.ts'
+import { missingRows } from './gaps.ts'
+import type { KnownTable, PendingSnapshot } from './ledger.ts'
+import type { Cell } from './pgoutput.ts'
+import { ReceiveQueue } from './receive-queue.ts'
+import { isSameDefinition } from './reconcile.ts'
+import type { Recorder } from './recorder.ts'
+import type { CaptureTask, Surveyor } from './surveyor.ts'
+
+/** A capture task with the objects of its current connection. */
+export interface Session extends CaptureTask {
+  /** The connection for catalog queries. */
+  readonly client: PgClient
+  readonly surveyor: Surveyor
+  readonly recorder: Recorder
+}
+
+/** Reads tables in the open transaction of one connection. */
+export class SnapshotReader {
+  readonly #session: Session
+  readonly #connection: PgClient
+
+  constructor(session: Session, connection: PgClient) {
+    this.#session = session
+    this.#connection = connection
+  }
+
+  /** Returns the current transaction's view of a table, or undefined if the table has been altered. */
+  async viewOf(table: KnownTable): Promise<PendingSnapshot['view']> {
+    if (!(await this.#lock(table))) return undefined
+    const { from, filter } = this.#sourceOf(table)
+    const query = `select pg_current_snapshot()::text as snapshot, count(*) as total from ${from} where ${filter}`
+    const [view] = await readJson<PendingSnapshot['view']>(this.#connection, query)
+    await this.#unlock()
+    return view
+  }
+
+  /**
+   * Yields the events of up to `limit` further rows. Each group must be committed with the ledger. Returns whether
+   * another call can continue, which is not the case if the table is complete or has been altered.
+   */
+  async *read(table: KnownTable, limit = Infinity): AsyncGenerator<readonly ChangeEvent[], boolean> {
+    const { context, capture, ledger, recorder } = this.#session
+    let { snapshot } = table
+    if (snapshot === undefined || !(await this.#lock(table))) return false
+    const { columns } = this.#sourceOf(table)
+    await recorder.loadTypes(this.#session.client, columns)
+    const builder = recorder.eventsOf({ ...(capture.nameOf(table) ?? table), columns, isFull: true }, table.keys)
+    const end = snapshot.rows + limit
+    const isCurrent = (): boolean => ledger.pending.get(table.id)?.revision === table.revision
+    for await (const rows of this.#fetch(table, limit)) {
+      if (!isCurrent()) continue
       const origin = { snapshot: 'true', ts_ms: context.clock.now(), txId: null, lsn: null } as const
-      const chunkEvents: ChangeEvent[] = []
-      for (const row of rows) await recorder.add(chunkEvents, events, { kind: 'r', after: row }, origin)
-      last = chunkEvents
-      offset = isAddition ? { ...end, unread } : { table: quoted(table), key: JSON.stringify(key) }
+      const events: ChangeEvent[] = []
+      for (const row of rows) await recorder.add(events, builder, { kind: 'r', after: row }, origin)
+      const after = rows.at(-1)?.slice(columns.length) as string[]
+      snapshot = { ...snapshot, rows: snapshot.rows + rows.length, after }
+      ledger.update(table.id, { snapshot })
+      yield events
+    }
+    await this.#unlock()
+    if (!isCurrent() || snapshot.rows === end) return isCurrent()
+    const lost = (snapshot.view?.total ?? 0) - snapshot.rows
+    const cause = `${lost} rows of ${dotted(table)}, which has no key, were updated or deleted while its snapshot was interrupted`
+    if (lost > 0) ledger.addGap(missingRows(table.name ?? '', cause))
+    ledger.update(table.id, { snapshot: undefined })
+    return false
+  }
+
+  /** Returns whether the config replaces the query for a table. */
+  hasCustomQuery(table: KnownTable): boolean {
+    return this.#customQuery(table) !== undefined
+  }
+
+  #customQuery(table: KnownTable): string | undefined {
+    const { config, texts } = this.#session.context
+    const key = [dotted(table), table.name ?? ''].find((name) =>
+      config['snapshot.select.statement.overrides'].includes(name),
+    )
+    return key && texts.get(`snapshot.select.statement.overrides.${key}`)
+  }
+
+  /** Selects the same columns and rows as the publication does. */
+  #sourceOf(table: KnownTable) {
+    const entry = this.#session.surveyor.survey.plan.entryOf(table)
+    const columns = table.columns.filter(
+      ({ name, isGenerated }) =>
+        entry?.columns?.includes(name) !== false && (!isGenerated || entry?.mayHaveGenerated === true),
+    )
+    const query = this.#customQuery(table)
+    return {
+      columns,
+      filter: entry?.rows ?? 'true',
+      from: query === undefined ? `only ${quoted(table)}` : `(${query}) rows`,
     }
   }
-  yield { events: last, offset: { ...end, covered: await readLogEnd(client) } }
-}
 
-/** The statement that begins a snapshot's transaction. */
-export const beginSnapshot = 'begin isolation level repeatable read read only'
+  /** Locks a table if it still has the known definition. A rewritten table would look empty in an older transaction. */
+  async #lock(table: KnownTable): Promise<boolean> {
+    await this.#connection.query({ text: 'savepoint reading' })
+    let failure: Error | undefined
+    await this.#connection
+      .query({ text: `select from ${this.#sourceOf(table).from} limit 0` })
+      .catch((error: unknown) => {
+        if (isDisconnected(error) || classifyError(error) !== 'table') throw error
+        failure = error as Error
+      })
+    const [current] = await readTables(this.#session.client, table.id)
+    const isSame = current !== undefined && isSameDefinition(current, table)
+    if (isSame && failure !== undefined) throw failure
+    if (!isSame) await this.#unlock()
+    return isSame
+  }
 
-/**
- * Locks a table. A table that has been rewritten, as some forms of `alter table` do, looks empty in an older snapshot,
- * so a new transaction is started in that case. This is safe because all changes since the slot's start are streamed
- * anyway.
- */
-async function lockTable(client: PgClient, { id, ...name }: Table): Promise<void> {
-  const lock = { text: `lock table only ${quoted(name)} in access share mode` }
-  await client.query(lock)
-  const rewritten = await readJson(
-    client,
-    `select from pg_class where oid = ${id} and relfilenode <> pg_relation_filenode(oid)`,
-  )
-  if (rewritten.length === 0) return
-  for (const text of ['commit', beginSnapshot, lock.text]) await client.query({ text })
-}
+  /** Releases the table's lock, and closes its cursor. */
+  async #unlock(): Promise<void> {
+    await this.#connection.query({ text: 'rollback to reading; release reading' })
+  }
 
-/** Yields a table's rows in key order, starting after the key `after`. A transaction must be open. */
-async function* readRows(
-  client: PgClient,
-  { table, columns, condition, query }: RowSource,
-  after: readonly string[] | undefined,
-): AsyncGenerator<RowChunk> {
-  const keys = (table.keys.length > 0 ? table.keys : query === undefined ? ['ctid'] : []).map(quote).join()
-  const conditions = [
-    condition,
-    keys === '' || after === undefined ? null : `(${keys}) > (${after.map(literal).join()})`,
-  ]
-  const where = conditions.filter((part) => part !== null).join(' and ')
-  const names = [...columns.map(({ name }) => quote(name)), ...(keys === '' ? [] : [keys])].join()
-  if (query === undefined) await lockTable(client, table)
-  // A cursor makes the planner prefer an index scan to sorting the whole table first.
-  await client.query({
-    text: `declare rows cursor for select ${names} from ${query === undefined ? `only ${quoted(table)}` : `(${query}) rows`}
-      ${where && `where ${where}`} ${keys && `order by ${keys}`}`,
-  })
-  const { Query } = await loadPg()
-  const received = new ReceiveQueue<readonly Cell[]>(client)
-  const all = new Query({ text: 'fetch all from rows', rowMode: 'array' })
-  all.on('row', (row) =>
-    received.add(
-      row,
-      row.reduce((sum, cell) => sum + (cell?.length ?? 0), 0),
-    ),
-  )
-  all.on('error', (error) => received.end(error))
-  all.on('end', () => received.end())
-  void client.query(all)
-  for (let rows = await received.next(); rows.length > 0; rows = await received.next())
-    yield { rows, key: rows.at(-1)?.slice(columns.length) ?? [] }
-  await client.query({ text: 'close rows' })
+  /** Yields rows in the order of their position, which follows the columns in each row. */
+  async *#fetch(table: KnownTable, limit: number): AsyncGenerator<readonly (readonly Cell[])[]> {
+    const { columns, from, filter } = this.#sourceOf(table)
+    const { after = [], view } = table.snapshot ?? {}
+    const isPhysical = table.keys.length === 0 && !this.hasCustomQuery(table)
+    const position = isPhysical ? ['ctid'] : table.keys.map(quote)
+    const conditions = [filter]
+    if (after.length > 0) conditions.push(`(${position.join()}) > (${after.map(literal).join()})`)
+    if (isPhysical && view !== undefined) conditions.push(await this.#visibilityIn(view.snapshot))
+    // Without these plans, a scan returns the physical order, so the table need not be sorted.
+    if (isPhysical)
+      await this.#connection.query({ text: 'set local synchronize_seqscans = off; set local enable_indexscan = off' })
+    // A cursor makes the planner prefer an index scan to sorting the whole table first.
+    await this.#connection.query({
+      text: `declare rows cursor for select ${[...columns.map(({ name }) => quote(name)), ...position].join()} from ${from}
+        where ${conditions.join(' and ')} ${table.keys.length > 0 ? `order by ${position.join()}` : ''}
+        limit ${limit === Infinity ? 'all' : limit}`,
+    })
+    const { Query } = await loadPg()
+    const received = new ReceiveQueue<readonly Cell[]>(this.#connection)
+    const all = new Query({ text: 'fetch all from rows', rowMode: 'array' })
+    all.on('row', (row) =>
+      received.add(
+        row,
+        row.reduce((sum, cell) => sum + (cell?.length ?? 0), 0),
+      ),
+    )
+    all.on('error', (error) => received.end(error))
+    all.on('end', () => received.end())
+    void this.#connection.query(all)
+    for (let rows = await received.next(); rows.length > 0; rows = await received.next()) yield rows
+  }
+
+  /**
+   * Returns the condition that a row was inserted before a slot's snapshot, which lists subtransactions too. Rows store
+   * only the lower 32 bits of a transaction id, so the latest id with those bits is assumed.
+   */
+  async #visibilityIn(snapshot: string): Promise<string> {
+    const current = await currentSnapshot(this.#connection)
+    if (current === snapshot) return 'true'
+    const next = current.split(':')[1]
+    const inserter = `greatest(0, ${next} - ((${next} - xmin::text::int8) & 4294967295))::text::xid8`
+    return `pg_visible_in_snapshot(${inserter}, ${literal(snapshot)})`
+  }
 }

@@ -149,7 +149,7 @@ function binaryType(mode: string): ValueType {
   const bytes = (text: string): Buffer => Buffer.from(text.slice(2), 'hex')
   if (mode === 'bytes') return { schema: { type: 'bytes' }, read: bytes }
   const encoding = mode === 'base64-url-safe' ? 'base64url' : (mode as 'base64' | 'hex')
-  return { schema: { type: 'string' }, read: (text) => bytes(text).toString(encoding) }
+  return { schema: { type: 'string', encoding }, read: (text) => bytes(text).toString(encoding) }
 }
 
 /** Encodes a bit string as a little-endian integer without leading zero bytes. */

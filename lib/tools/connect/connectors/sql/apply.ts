@@ -4,20 +4,10 @@
  */
 import { addTo } from '../../../../common/lists.ts'
 import type { SinkRecord } from '../../types.ts'
-import type { Database, SqlValue, Statement } from './database.ts'
+import { statementsOf, type Step } from './batching.ts'
+import type { Database, Statement } from './database.ts'
 import { type ErrorKind, classifyError, lacksCharacters, lacksUpsertKey } from './error-kinds.ts'
-import { hasSameShape, type InsertMode, mergeRows, type Row, type Table } from './table.ts'
-
-/** The change that one record makes to a table. */
-export interface Step {
-  readonly record: SinkRecord
-  readonly table: Table
-  readonly key: readonly SqlValue[]
-  /** The row's unique id; see `idOf`. */
-  readonly id: string
-  /** The new row including its key columns, or undefined to delete the row. */
-  readonly row: Row | undefined
-}
+import type { InsertMode, Table } from './table.ts'
 
 interface Failure {
   readonly step: Step
@@ -47,7 +37,7 @@ class StepWriter {
   readonly #reject: Reject
   #waiting: Failure[] = []
   /** The errors of deferred rows, keyed by row id. */
-  readonly #errors = new Map<string, Error>()
+  readonly #errors = new Map<Step['id'], Error>()
   readonly #rejected = new Set<SinkRecord>()
   /**
    * Failures with an unclassified error. They are attributed to their records only if other records could be written.
@@ -99,7 +89,26 @@ class StepWriter {
     const [unknown] = this.#unknown
     if (unknown !== undefined && !this.#hasWritten) throw unknown.error
     for (const { step, error } of this.#unknown) await this.#reject(step.record, error)
-    return new Map(this.#waiting.map(({ step, error }) => [step.record, error]))
+    return this.#blame()
+  }
+
+  /**
+   * Returns the records that still fail. The transaction is then rolled back, so this can try the changes that have
+   * only waited behind an earlier change of their row, and that may well be valid without it.
+   */
+  async #blame(): Promise<ReadonlyMap<SinkRecord, Error>> {
+    const blamed = new Map<SinkRecord, Error>()
+    while (this.#waiting.length > 0) {
+      const rows = new Set<Step['id']>()
+      const later: Step[] = []
+      for (const { step, error } of this.#takeWaiting()) {
+        if (rows.has(step.id)) later.push(step)
+        else blamed.set(step.record, error)
+        rows.add(step.id)
+      }
+      await this.apply(later)
+    }
+    return blamed
   }
 
   async #failed(failure: Failure, fault: ErrorKind): Promise<void> {
@@ -127,7 +136,7 @@ class StepWriter {
   async #exchange(): Promise<void> {
     const outside: Failure[] = []
     for (let all = this.#takeWaiting(); all.length > 0;) {
-      const names = new Map<string, string[]>()
+      const names = new Map<Step['id'], string[]>()
       for (const { step } of all) for (const name of step.row?.keys() ?? []) addTo(names, step.id, name)
       await this.#database.run('savepoint exchange')
       try {
@@ -165,51 +174,25 @@ function explainError(error: Error, { name }: Table): Error {
   return new Error(reason, { cause: error })
 }
 
-/** Returns a string that uniquely identifies a row across tables. */
-export function idOf(table: Table, key: readonly SqlValue[]): string {
-  const [only] = key
-  return `${table.name} ${key.length === 1 && typeof only === 'string' ? only : JSON.stringify(key)}`
-}
-
-/** The pending changes to one table. Deletes are executed first. */
-interface Work {
-  readonly deleted: Map<string, readonly SqlValue[]>
-  readonly rows: Map<string | number, Row>
-}
-
-/** Yields the statements for the steps. In upsert mode, several changes to one row are merged into one write. */
 function* statements(steps: readonly Step[], mode: InsertMode): Generator<Statement> {
   yield { sql: 'savepoint records', values: [] }
-  const works = new Map<Table, Work>()
-  for (const step of steps) {
-    const { table, key, id, row } = step
-    let work = works.get(table)
-    if (work === undefined) works.set(table, (work = { deleted: new Map(), rows: new Map() }))
-    if (row !== undefined) {
-      const place = mode === 'upsert' ? id : work.rows.size
-      const earlier = work.rows.get(place)
-      work.rows.set(place, earlier === undefined ? row : mergeRows(earlier, row))
-    } else {
-      if (mode !== 'upsert') {
-        yield* finish(table, work, mode)
-        work.deleted.clear()
-        work.rows.clear()
-      }
-      work.rows.delete(id)
-      work.deleted.set(id, key)
-    }
-  }
-  for (const [table, work] of works) yield* finish(table, work, mode)
+  yield* statementsOf(steps, mode)
   yield { sql: release, values: [] }
 }
 
-function* finish(table: Table, { deleted, rows }: Work, mode: InsertMode): Generator<Statement> {
-  yield* table.deletions([...deleted.values()])
-  const groups: Row[][] = []
-  for (const row of rows.values()) {
-    const group = groups.find(([first]) => first !== undefined && hasSameShape(first, row))
-    if (group === undefined) groups.push([row])
-    else group.push(row)
+/** Makes the open transaction check deferred constraints with each group of statements, instead of at its commit. */
+export async function withImmediateConstraints(database: Database): Promise<Database> {
+  if (database.kind === 'postgresql') await database.run('set constraints all immediate')
+  if (database.kind !== 'sqlite') return database
+  const countViolations = async (): Promise<number> =>
+    Number((await database.run('select count(*) as count from pragma_foreign_key_check')).rows[0]?.['count'])
+  const existing = await countViolations()
+  const runAll: Database['runAll'] = async (all) => {
+    for (const statement of all) {
+      if (statement.sql === release && (await countViolations()) > existing)
+        throw new Error('FOREIGN KEY constraint failed')
+      await database.runAll([statement])
+    }
   }
-  for (const group of groups) yield* table.writes(group, mode)
+  return { ...database, runAll }
 }

@@ -17,9 +17,17 @@ export interface Change {
 const coordinates = ['__connect_topic', '__connect_partition', '__connect_offset']
 
 /** Converts a record. Returns undefined if it changes nothing, and throws if it cannot be mapped to a row. */
-export function toChange(record: SinkRecord, config: ConfigValues<typeof sqlSettings>): Change | undefined {
+export function toChange(
+  record: SinkRecord,
+  config: ConfigValues<typeof sqlSettings>,
+  warn: (text: string) => void,
+): Change | undefined {
+  const { data } = record.value
+  if (isFields(data) && data['op'] === 't' && 'source' in data && data['after'] === null)
+    return void warn(`the source of ${record.topic} was truncated, but the sink keeps its rows`)
   const state = newState(record.value)
-  if (state.data === null && !config['delete.enabled']) return undefined
+  if (state.data === null && !config['delete.enabled'])
+    return void warn(`deletes in ${record.topic} are ignored, because delete.enabled is false`)
   const key = keyOf(record, state, config['pk.mode'], config['pk.fields'])
   if (state.data === null) return { key, row: undefined }
   const chosen = config['fields.whitelist']

@@ -1,4 +1,5 @@
 /** Chooses column types for record data, and maps them to each database's SQL types. */
+import { ExactNumber } from '../../json.ts'
 import type { Data, Schema } from '../../types.ts'
 import type { DatabaseKind } from './address.ts'
 import { timeKind } from './times.ts'
@@ -11,7 +12,11 @@ const sqlTypes = {
   bigint: { postgresql: 'bigint', mysql: 'bigint', sqlite: 'integer' },
   real: { postgresql: 'real', mysql: 'float', sqlite: 'real' },
   double: { postgresql: 'double precision', mysql: 'double', sqlite: 'real' },
-  decimal: { postgresql: 'numeric', mysql: 'decimal(65,30)', sqlite: 'numeric' },
+  decimal: { postgresql: 'numeric', mysql: 'decimal(65,30)', sqlite: 'text' },
+  // SQLite's numeric columns keep only 15 digits.
+  shortDecimal: { postgresql: 'numeric', mysql: 'decimal(65,30)', sqlite: 'numeric' },
+  // The later values of a schemaless field can have any range and precision.
+  fraction: { postgresql: 'numeric', mysql: 'double', sqlite: 'real' },
   text: { postgresql: 'text', mysql: 'longtext character set utf8mb4', sqlite: 'text' },
   bytes: { postgresql: 'bytea', mysql: 'longblob', sqlite: 'blob' },
   json: { postgresql: 'jsonb', mysql: 'json', sqlite: 'text' },
@@ -57,12 +62,14 @@ const typesBySchema: Readonly<Record<string, ScalarType>> = {
 /** Chooses the column type for a value. Returns undefined for a null without a schema, whose type is unknown. */
 export function columnType(data: Data, schema: Schema | undefined): ColumnType | undefined {
   const declared = timeKind(schema) ?? typesBySchema[schema?.name ?? ''] ?? typesBySchema[schema?.type ?? '']
+  if (declared === 'decimal' && Number(schema?.parameters?.['connect.decimal.precision']) <= 15) return 'shortDecimal'
   if (declared !== undefined) return declared
   if (schema?.type === 'array') {
     const element = columnType(null, schema.items) ?? 'json'
     return element === 'json' || isArray(element) ? 'json' : `${element}[]`
   }
-  if (typeof data === 'number') return Number.isInteger(data) ? 'bigint' : 'double'
+  if (typeof data === 'number') return Number.isInteger(data) && Math.abs(data) < 2 ** 63 ? 'bigint' : 'fraction'
+  if (data instanceof ExactNumber) return 'decimal'
   if (typeof data === 'boolean') return 'boolean'
   if (typeof data === 'string') return 'text'
   if (typeof data === 'bigint') return BigInt.asIntN(64, data) === data ? 'bigint' : 'decimal'

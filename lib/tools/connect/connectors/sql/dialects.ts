@@ -14,6 +14,10 @@ export interface Column {
    * Whether the column's collation ignores case, accents or trailing spaces, so that different strings can be equal.
    */
   readonly isLoose: boolean
+  /** Whether the column's default comes from a sequence. */
+  readonly isSerial: boolean
+  /** The clauses that MySQL and MariaDB would drop when the column's type changes. */
+  readonly attributes: string
 }
 
 /** The database-specific SQL that the sink needs. */
@@ -31,6 +35,8 @@ export interface Dialect {
    * qualified table name.
    */
   columns(path: string, table: string, schema: string | null): Statement
+  /** Returns a query that has rows if a write can affect other rows, through a trigger or a foreign key action. */
+  sideEffects(path: string, table: string, schema: string | null): Statement
   /** Returns the clause that changes the type of a quoted column. Undefined if columns accept values of any type. */
   readonly widen: ((column: string, type: string) => string) | undefined
   /** The INSERT clause that allows explicit values for identity columns. */
@@ -72,10 +78,17 @@ export const dialects: Readonly<Record<DatabaseKind, Dialect>> = {
     // A domain is reported as its base type.
     columns: (path) => ({
       sql: `select a.attname as name, not a.attnotnull as isnullable, a.attgenerated <> '' as isgenerated, false as isloose,
+        a.attidentity <> '' or exists (select from pg_attrdef d where d.adrelid = a.attrelid and d.adnum = a.attnum
+          and pg_get_expr(d.adbin, d.adrelid) like '%nextval(%') as isserial, '' as attributes,
         format_type(coalesce(nullif(t.typbasetype, 0), t.oid), case t.typbasetype when 0 then a.atttypmod else t.typtypmod end) as type,
         exists (select from pg_index i where i.indrelid = a.attrelid and i.indisunique and a.attnum = any (i.indkey)) as isunique
         from pg_attribute a join pg_type t on t.oid = a.atttypid
         where a.attrelid = to_regclass($1) and a.attnum > 0 and not a.attisdropped`,
+      values: [path],
+    }),
+    sideEffects: (path) => ({
+      sql: `select 1 from pg_trigger where tgrelid = to_regclass($1) and not tgisinternal union all select 1 from pg_constraint
+        where confrelid = to_regclass($1) and (confdeltype not in ('a', 'r') or confupdtype not in ('a', 'r'))`,
       values: [path],
     }),
     widen: (column, type) => `alter ${column} type ${type}`,
@@ -95,11 +108,19 @@ export const dialects: Readonly<Record<DatabaseKind, Dialect>> = {
     columns: (_, table, schema) => ({
       sql: `select column_name as name, column_type as type, is_nullable = 'YES' as isnullable,
         extra regexp '(VIRTUAL|STORED|PERSISTENT)' as isgenerated,
+        extra like '%auto_increment%' as isserial, concat(if(is_nullable = 'YES', '', ' not null'),
+          coalesce(concat(' default ', column_default), ''), ' comment ', quote(column_comment)) as attributes,
         collation_name is not null and collation_name not regexp '(nopad|0900)_bin$' as isloose,
         exists (select 1 from information_schema.statistics s where s.table_schema = c.table_schema
           and s.table_name = c.table_name and s.column_name = c.column_name and s.non_unique = 0) as isunique
         from information_schema.columns c where table_name = ? and table_schema = coalesce(?, database())`,
       values: [table, schema],
+    }),
+    sideEffects: (_, table, schema) => ({
+      sql: `select 1 from information_schema.triggers where event_object_table = ? and event_object_schema = coalesce(?, database())
+        union all select 1 from information_schema.referential_constraints where referenced_table_name = ?
+        and constraint_schema = coalesce(?, database()) and concat(delete_rule, update_rule) regexp 'CASCADE|SET'`,
+      values: [table, schema, table, schema],
     }),
     widen: (column, type) => `modify ${column} ${type}`,
     overriding: '',
@@ -121,9 +142,17 @@ export const dialects: Readonly<Record<DatabaseKind, Dialect>> = {
     ignoresCase: true,
     parameter: question,
     columns: (_, table) => ({
-      sql: `select name, type, "notnull" = 0 as isnullable, 0 as isgenerated, 0 as isloose, pk > 0 or exists (
+      sql: `select name, type, "notnull" = 0 as isnullable, 0 as isgenerated, 0 as isloose,
+        pk = 1 and lower(type) = 'integer' as isserial, '' as attributes, pk > 0 or exists (
         select 1 from pragma_index_list(?) l, pragma_index_info(l.name) i where l."unique" and i.name = t.name) as isunique
         from pragma_table_info(?) t`,
+      values: [table, table],
+    }),
+    // A collation can make different keys refer to the same row.
+    sideEffects: (_, table) => ({
+      sql: `select 1 from sqlite_master where tbl_name = ? collate nocase and (type = 'trigger' or sql like '%collate%')
+        union all select 1 from sqlite_master m, pragma_foreign_key_list(m.name) k where k."table" = ? collate nocase
+        and (k.on_delete <> 'NO ACTION' or k.on_update <> 'NO ACTION')`,
       values: [table, table],
     }),
     widen: undefined,

@@ -39,6 +39,11 @@ export const sqlSettings = {
     oneOf: ['UTC', 'GMT', 'Z', 'Etc/UTC'],
     aliases: ['use.time.zone'],
   }),
+  'time.units': setting(
+    'list',
+    '',
+    'The units of untyped numbers for date and time columns, each as UNIT, COLUMN:UNIT or TABLE.COLUMN:UNIT.',
+  ),
   'truncate.enabled': fixed('false', 'Tables are never truncated'),
   'field.include.list': fixed('', 'Use fields.whitelist instead'),
   'field.exclude.list': fixed('', 'Use fields.whitelist instead'),

@@ -1,13 +1,15 @@
 /**
  * A target table of the SQL sink: tracks its columns and builds multi-row statements. Identifiers are always quoted.
  */
-import type { Part, Schema } from '../../types.ts'
+import { significand } from '../../json.ts'
+import { ConfigError, type Part, type Schema } from '../../types.ts'
 import { isUnavailable } from '../postgres/placeholder.ts'
 import type { Cells } from './changes.ts'
 import { type ColumnType, columnType, sqlType } from './columns.ts'
 import { type Database, lockTimeoutSeconds, type SqlValue, type Statement } from './database.ts'
 import { type Column, type Dialect, dialects } from './dialects.ts'
-import { unitOf } from './times.ts'
+import { roundingTest } from './rounding.ts'
+import type { UnitOf } from './times.ts'
 import { type Convert, converterFor, unusedValue } from './values.ts'
 
 /** A marker which means that a column keeps its current value. */
@@ -15,11 +17,6 @@ const unchanged: SqlValue = []
 
 /** SQL values keyed by column name. */
 export type Row = ReadonlyMap<string, SqlValue>
-
-/** Returns the row that results from applying both changes in order. */
-export function mergeRows(earlier: Row, later: Row): Row {
-  return new Map([...earlier, ...[...later].filter(([name, value]) => value !== unchanged || !earlier.has(name))])
-}
 
 /** Returns whether two rows have the same columns, so that one statement can write both. */
 export function hasSameShape(one: Row, other: Row): boolean {
@@ -43,11 +40,8 @@ export interface TableOptions {
   readonly isUnquoted: boolean
   /** The maximum number of rows per statement. */
   readonly maxRows: number
-  /**
-   * The time unit of each schemaless numeric column, inferred from its first value that is plausible as a current time.
-   * The table adds to this map, which outlives the connection.
-   */
-  readonly units: Map<string, bigint>
+  readonly unitsOf: (table: string, column: string) => UnitOf
+  readonly warn: (text: string) => void
 }
 
 /** Row counts are powers of two up to this limit, so that the server has to prepare only a few distinct statements. */
@@ -58,7 +52,13 @@ const maxDeletions = 64
 
 interface KnownColumn extends Column {
   readonly convert: Convert
+  readonly isRounded: ((value: string) => boolean) | undefined
 }
+
+/** The key types whose values are equal only if their parameters are. 1.0 and 1.00 are the same `numeric`. */
+const exactKeys =
+  /^((tiny|small|medium|big)?int(eger)?\b|text|character varying|varchar|char\(|uuid|bytea|varbinary|date$)/
+const isFraction = (type: ColumnType): boolean => /^(double|fraction|decimal|shortDecimal)$/.test(type)
 
 /** Builds the statements for one table. */
 export class Table {
@@ -71,6 +71,9 @@ export class Table {
   readonly #keys: readonly string[]
   /** The table's columns: undefined until first used, and empty if the table does not exist. */
   #columns: ReadonlyMap<string, KnownColumn> | undefined
+  #hasInteractingRows = false
+  #serials: readonly string[] = []
+  #hasMoney = false
   readonly #needed = new Map<string, ColumnType>()
   /** The field schemas of the previous row. Most rows have the same schemas and need no new columns. */
   #schemas: readonly (Schema | undefined)[] = []
@@ -102,17 +105,25 @@ export class Table {
   }
 
   /**
-   * Records the column type that a field requires. An integer does not replace a type that an earlier row required,
-   * because schemaless JSON may mix integers and fractions.
+   * Records the column type that a field requires. The first value decides, but schemaless JSON may mix integers
+   * and fractions.
    */
   #needColumn(field: string, { data, schema }: Part): void {
     const name = this.nameOf(field)
     const type = schema === undefined && isUnavailable(data) ? undefined : columnType(data, schema)
-    if (schema === undefined && typeof data === 'number' && !this.#options.units.has(name)) {
-      const unit = unitOf(data)
-      if (unit !== undefined) this.#options.units.set(name, unit)
-    }
-    if (type !== undefined && (type !== 'bigint' || !this.#needed.has(name))) this.#needed.set(name, type)
+    const earlier = this.#needed.get(name)
+    if (type === undefined || earlier === type) return
+    if (earlier === undefined || (/^(smallint|integer)$/.test(earlier) && type === 'bigint'))
+      this.#needed.set(name, type)
+    else if (isFraction(type) && (this.#columns?.has(this.#fold(name)) === true || /int(eger)?$/.test(earlier)))
+      this.#needed.set(name, this.#dialect.widen === undefined ? earlier : 'decimal')
+  }
+
+  /** Returns whether the effect of a change can depend on its order relative to the changes of other rows. */
+  dependsOnOrder(row: Row | undefined): boolean {
+    return (
+      this.#hasInteractingRows || (row !== undefined && this.#serials.some((name) => (row.get(name) ?? null) === null))
+    )
   }
 
   /**
@@ -123,7 +134,7 @@ export class Table {
     const { mayCreate, mayExtend } = this.#options
     let columns = (this.#columns ??= await this.#read())
     const findMissing = () =>
-      [...this.#needed].filter(([name, type]) => this.#isTooNarrow(columns.get(this.#fold(name))?.type, type))
+      [...this.#needed].filter(([name, type]) => this.#isTooNarrow(columns.get(this.#fold(name)), type))
     // Reload the columns first, in case someone else has altered the table.
     if (findMissing().length > 0) columns = this.#columns = await this.#read()
     const missing = findMissing()
@@ -136,10 +147,14 @@ export class Table {
       if (this.#keys.length > 0) definitions.push(`primary key (${this.#list(this.#keys)})`)
       await this.#database.run(`create table if not exists ${this.name} (${definitions.join(', ')})`)
     } else
-      for (const [index, [name, type]] of missing.entries()) {
-        const change = columns.has(this.#fold(name))
-          ? (this.#dialect.widen?.(this.#quote(name), sqlType(type, this.#database.kind)) ?? '')
-          : `add ${definitions[index]}`
+      for (const [index, [name]] of missing.entries()) {
+        const column = columns.get(this.#fold(name))
+        // Only a decimal type holds every existing integer exactly.
+        const change =
+          column !== undefined
+            ? (this.#dialect.widen?.(this.#quote(name), sqlType('decimal', this.#database.kind) + column.attributes) ??
+              '')
+            : `add ${definitions[index]}`
         // PostgreSQL gets a lock timeout for this statement only. MySQL's `lock_wait_timeout` does not affect row
         // locks, so it is set once for the whole connection.
         const timeout =
@@ -161,11 +176,15 @@ export class Table {
       if (column === undefined) throw new Error(this.#missingColumnMessage(name))
       if (row.has(name)) throw new Error(`Several fields map to column ${name} of ${this.name}: rename them`)
       try {
-        const value =
-          cell.data === null ? null : isKept ? unchanged : column.convert(cell, this.#options.units.get(name))
+        const value = cell.data === null ? null : isKept ? unchanged : column.convert(cell)
+        if (typeof value === 'string' && column.isRounded?.(value) === true)
+          this.#options.warn(
+            `column ${name} (${column.type}) of ${this.name} rounds values: give it a type with more digits`,
+          )
         size += typeof value === 'string' || Buffer.isBuffer(value) ? value.length : 8
         row.set(name, value)
       } catch (error) {
+        if (error instanceof ConfigError) throw error
         throw new Error(`Column ${name} (${column.type}) of ${this.name}: ${(error as Error).message}.`, {
           cause: error,
         })
@@ -199,7 +218,7 @@ export class Table {
       const values: SqlValue[] = []
       const tuples = rows.slice(start, (start += count)).map((row) => {
         const key = this.#keyOf(row)
-        const own = names.map((name) => this.#bind(values, row.get(name) ?? null))
+        const own = names.map((name) => this.#bind(values, name, row.get(name) ?? null))
         return `(${[...own, ...kept.map((name) => this.#keptValue(name, key, values))].join()})`
       })
       yield {
@@ -232,7 +251,7 @@ export class Table {
   *#update(key: readonly SqlValue[], changes: readonly (readonly [string, SqlValue])[]): Generator<Statement> {
     if (changes.length === 0) return
     const values: SqlValue[] = []
-    const all = changes.map(([name, value]) => `${this.#quote(name)} = ${this.#bind(values, value)}`)
+    const all = changes.map(([name, value]) => `${this.#quote(name)} = ${this.#bind(values, name, value)}`)
     yield { sql: `update ${this.name} set ${all.join()} where ${this.#isRow(key, values)}`, values }
   }
 
@@ -256,7 +275,7 @@ export class Table {
     const [table = '', schema = null] = this.#path.toReversed()
     const { sql, values } = this.#dialect.columns(this.name, table, schema)
     const { rows } = await this.#database.run(sql, values)
-    return new Map(
+    const columns = new Map(
       rows.map((row) => {
         const type = String(row['type']).toLowerCase()
         const column: KnownColumn = {
@@ -265,11 +284,20 @@ export class Table {
           isGenerated: Boolean(row['isgenerated']),
           isUnique: Boolean(row['isunique']),
           isLoose: Boolean(row['isloose']),
-          convert: converterFor(kind, type),
+          isSerial: Boolean(row['isserial']),
+          attributes: String(row['attributes']),
+          convert: converterFor(kind, type, this.#options.unitsOf(table, String(row['name']))),
+          isRounded: roundingTest(kind, type),
         }
         return [this.#fold(String(row['name'])), column]
       }),
     )
+    const effects = this.#dialect.sideEffects(this.name, table, schema)
+    const hasExactKeys = this.#keys.every((key) => exactKeys.test(columns.get(this.#fold(key))?.type ?? ''))
+    this.#hasInteractingRows = !hasExactKeys || (await this.#database.run(effects.sql, effects.values)).rows.length > 0
+    this.#serials = rows.flatMap((row) => (row['isserial'] ? String(row['name']) : []))
+    this.#hasMoney = kind === 'postgresql' && [...columns.values()].some(({ type }) => type.startsWith('money'))
+    return columns
   }
 
   /** Returns whether an insert can conflict only with the row that has exactly the same key. */
@@ -308,8 +336,14 @@ export class Table {
   }
 
   /** Appends a parameter and returns its placeholder. */
-  #bind(values: SqlValue[], value: SqlValue): string {
-    return this.#dialect.parameter(values.push(value) - 1)
+  #bind(values: SqlValue[], name: string, value: SqlValue): string {
+    const placeholder = this.#dialect.parameter(values.push(value) - 1)
+    const type = this.#hasMoney ? this.#columns?.get(name)?.type : undefined
+    if (type?.startsWith('money') !== true) return placeholder
+    // PostgreSQL parses `money` in the server's locale, where a dot may separate thousands.
+    const isNumeric = (item: unknown): boolean =>
+      Array.isArray(item) ? item.every(isNumeric) : typeof item !== 'string' || significand(item) !== undefined
+    return isNumeric(value) ? `${placeholder}::${type.replace('money', 'numeric')}::${type}` : placeholder
   }
 
   #isRow(key: readonly SqlValue[], values: SqlValue[]): string {
@@ -318,8 +352,8 @@ export class Table {
         const value = key[index] ?? null
         const quoted = this.#quote(name)
         const isLoose = this.#columns?.get(this.#fold(name))?.isLoose === true
-        if (!isLoose) return `${quoted} = ${this.#bind(values, value)}`
-        const [first, second] = [this.#bind(values, value), this.#bind(values, value)]
+        if (!isLoose) return `${quoted} = ${this.#bind(values, name, value)}`
+        const [first, second] = [this.#bind(values, name, value), this.#bind(values, name, value)]
         return `${quoted} = ${first} and ${this.#dialect.same(quoted, second)}`
       })
       .join(' and ')
@@ -334,9 +368,9 @@ export class Table {
    * Returns whether a column is missing or must be widened. In schemaless JSON, a field may be 5 at first and 5.5
    * later.
    */
-  #isTooNarrow(current: string | undefined, needed: ColumnType): boolean {
+  #isTooNarrow(current: Column | undefined, needed: ColumnType): boolean {
     if (current === undefined) return true
-    const isWhole = /^(small|big)?int(eger)?\b/.test(current)
-    return this.#dialect.widen !== undefined && isWhole && /^(double|decimal)$/.test(needed)
+    const isWhole = /^(small|big)?int(eger)?\b/.test(current.type) && !current.isSerial
+    return this.#dialect.widen !== undefined && isWhole && isFraction(needed)
   }
 }

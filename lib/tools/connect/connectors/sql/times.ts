@@ -1,4 +1,5 @@
 /** Converts dates and times of any schema or format to SQL text. All values are in UTC, like the connection. */
+import { ExactNumber } from '../../json.ts'
 import { dayMs, logicalTypes } from '../../schema-json.ts'
 import type { Data, Schema } from '../../types.ts'
 import { dateText, daysOf, microsOf, timestampText, timeText } from '../postgres/times.ts'
@@ -27,29 +28,28 @@ export function timeKind(schema: Schema | undefined): TimeKind | undefined {
   return units[schema?.name ?? '']?.[1]
 }
 
-/**
- * Infers the unit of a schemaless number that is plausible as a time from 1995 to 2060. Otherwise returns undefined.
- */
-export function unitOf(data: Data): bigint | undefined {
-  const size = Math.abs(Number(data))
-  if (size < 7e8) return undefined
-  return [1_000_000n, 1000n, 1n, nanoseconds].find((_, index) => {
-    const seconds = size / 1000 ** index
-    return seconds > 788_918_400 && seconds < 2_840_140_800
-  })
-}
+/** Returns the length in microseconds of the unit of a number that has no logical type, or 0 for nanoseconds. */
+export type UnitOf = (count: number, kind: TimeKind) => bigint
 
 /** The most common format, in UTC, which databases accept without conversion. */
 const plainTimestamp = /^(?!0000)(\d{4}-\d\d-\d\d)[T ]((?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d{1,6})?)Z?$/
 
 /**
- * Formats data for a date or time column. `unit` is the unit of numbers, if known. Returns undefined if the format is
+ * Formats data for a date or time column. Returns undefined if the format is
  * not recognized, in which case the database may still be able to parse it.
  */
-export function textOfTime(data: Data, schema: Schema | undefined, kind: TimeKind, unit?: bigint): string | undefined {
+export function textOfTime(
+  data: Data,
+  schema: Schema | undefined,
+  kind: TimeKind,
+  unitOf?: UnitOf,
+): string | undefined {
   const [, day, time] = (kind === 'timestamp' && typeof data === 'string' && plainTimestamp.exec(data)) || []
   if (day !== undefined) return `${day} ${time}`
-  const micros = typeof data === 'string' ? microsOfText(data, kind) : microsOfNumber(data, schema, kind, unit)
+  // A key that is a single number may have been read as text.
+  const isCount = typeof data === 'string' && timeKind(schema) !== undefined && /^-?\d+$/.test(data)
+  const value = isCount ? BigInt(data) : data instanceof ExactNumber ? Number(data.text) : data
+  const micros = typeof value === 'string' ? microsOfText(value, kind) : microsOfNumber(value, schema, kind, unitOf)
   if (micros === undefined || typeof micros === 'string') return micros
   if (kind === 'timestamp') return timestampText(micros)
   const days = Number((micros - (micros < 0n ? dayMicros - 1n : 0n)) / dayMicros)
@@ -61,29 +61,17 @@ function microsOfNumber(
   data: Data,
   schema: Schema | undefined,
   kind: TimeKind,
-  knownUnit?: bigint,
+  unitOf?: UnitOf,
 ): bigint | string | undefined {
   if (data instanceof Date) return BigInt(data.getTime()) * 1000n
   if (typeof data === 'number' ? !Number.isFinite(data) : typeof data !== 'bigint') return undefined
-  const [unit] = units[schema?.name ?? ''] ?? [knownUnit ?? likelyUnit(Math.abs(Number(data)), kind)]
-  if (typeof data === 'number' && !Number.isInteger(data)) return BigInt(Math.round(data * Number(unit)))
+  const [unit] = units[schema?.name ?? ''] ?? [unitOf?.(Number(data), kind)]
+  if (unit === undefined) return undefined
+  if (typeof data === 'number' && !Number.isInteger(data)) return BigInt(Math.round(data * (Number(unit) || 0.001)))
   const count = BigInt(data as number | bigint)
   // Infinite dates are handled separately, because they are outside the range of PostgreSQL's timestamps.
   if (unit === dayMicros && /infinity/.test(dateText(Number(count)))) return dateText(Number(count))
   return unit === nanoseconds ? count / 1000n : count * unit
-}
-
-/**
- * Guesses the unit of a schemaless number from its magnitude: days for a date, otherwise s, ms, µs or ns. Seconds and
- * milliseconds are assumed up to the year 2286. The common "forever" value 9999-12-31 is recognized in milliseconds
- * too.
- */
-function likelyUnit(size: number, kind: TimeKind): bigint {
-  if (kind === 'date' && size < 4_000_000) return dayMicros
-  if (kind === 'time') return size <= dayMs ? 1000n : 1n
-  if (size < 1e10) return 1_000_000n
-  const isForever = size >= 253_402_128_000_000 && size < 253_402_387_200_000
-  return size < 1e13 || isForever ? 1000n : size < 1e18 ? 1n : nanoseconds
 }
 
 const notation =

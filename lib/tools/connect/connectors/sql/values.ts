@@ -6,10 +6,10 @@ import { toJson } from '../../schema-json.ts'
 import type { Data, Part, Schema } from '../../types.ts'
 import type { DatabaseKind } from './address.ts'
 import type { SqlValue } from './database.ts'
-import { textOfTime, timeKind } from './times.ts'
+import { textOfTime, timeKind, type UnitOf } from './times.ts'
 
-/** Converts a field to a parameter, or throws if it is invalid. `unit` is the time unit of schemaless numbers. */
-export type Convert = (cell: Part, unit?: bigint) => SqlValue
+/** Converts a field to a parameter, or throws if it is invalid. */
+export type Convert = (cell: Part) => SqlValue
 
 /** The kinds of columns, matched against the database's type names. */
 const kinds = [
@@ -22,15 +22,16 @@ const kinds = [
   [/^bytea|blob|binary/, 'bytes'],
   [/^(tiny|small|medium|big)?(int|integer|serial)\b/, 'integer'],
   [/^bool/, 'boolean'],
+  [/^uuid$/, 'uuid'],
   [/^bit/, 'bits'],
   [/^json/, 'json'],
   [/char|text|^enum|^set|^name$/, 'text'],
 ] as const
 
 /** Returns the converter for a column type, as named in the database's catalog. */
-export function converterFor(kind: DatabaseKind, type: string): Convert {
+export function converterFor(kind: DatabaseKind, type: string, unitOf: UnitOf): Convert {
   if (type.endsWith('[]')) {
-    const element = converterFor(kind, type.slice(0, -2))
+    const element = converterFor(kind, type.slice(0, -2), unitOf)
     return ({ data, schema }) => listOf(data, schema, element)
   }
   const columnKind = kinds.find(([pattern]) => pattern.test(type))?.[1]
@@ -38,8 +39,8 @@ export function converterFor(kind: DatabaseKind, type: string): Convert {
     case 'timestamp':
     case 'date':
     case 'time':
-      return ({ data, schema }, unit) => {
-        const text = textOfTime(data, schema, columnKind, columnKind === 'timestamp' ? unit : undefined)
+      return ({ data, schema }) => {
+        const text = textOfTime(data, schema, columnKind, unitOf)
         if (text === undefined) return plain({ data, schema })
         if (kind === 'mysql' && !/^\d{4}-|^\d\d:/.test(text))
           throw new RangeError(`MySQL and MariaDB cannot store ${text}`)
@@ -53,7 +54,7 @@ export function converterFor(kind: DatabaseKind, type: string): Convert {
         if (typeof data !== 'string') return Buffer.isBuffer(data) ? data : Buffer.from(String(plain({ data, schema })))
         // PostgreSQL's hex format for bytea, such as \x6869.
         if (kind === 'postgresql' && /^\\x([\da-f]{2})*$/i.test(data)) return Buffer.from(data.slice(2), 'hex')
-        return Buffer.from(data, schema === undefined && isBase64(data) ? 'base64' : 'utf8')
+        return Buffer.from(data, schema?.encoding ?? (schema === undefined && isBase64(data) ? 'base64' : 'utf8'))
       }
     case 'integer':
       // SQLite columns accept values of any type.
@@ -65,8 +66,10 @@ export function converterFor(kind: DatabaseKind, type: string): Convert {
         // Reject a value that is not an integer, because MySQL would round it or use only its leading digits.
         if (whole === undefined && !/e\+/.test(String(value)))
           throw new TypeError(`"${String(value)}" is not an integer`)
-        return whole ?? value
+        return whole === undefined ? value : String(BigInt(whole))
       }
+    case 'uuid':
+      return (cell) => (typeof cell.data === 'string' && kind !== 'sqlite' ? cell.data.toLowerCase() : plain(cell))
     case 'json':
       return jsonOf
     case 'text': {
@@ -78,19 +81,23 @@ export function converterFor(kind: DatabaseKind, type: string): Convert {
         return text
       }
     }
-    case 'bits': {
-      const size = Number(/^bit\((\d+)/.exec(type)?.[1] ?? 1)
-      return ({ data, schema }) => {
-        // Schemaless JSON encodes bit strings as base64.
-        const isText =
-          typeof data !== 'string' || schema !== undefined || (data.length === size && /^[01]*$/.test(data))
-        const value = isText ? plain({ data, schema }) : bitsText(Buffer.from(data, 'base64'), size)
-        const bits = typeof value === 'boolean' ? String(Number(value)) : value
-        return kind === 'mysql' && typeof bits === 'string' ? Number.parseInt(bits, 2) : bits
-      }
-    }
+    case 'bits':
+      return bitsConverter(kind, type)
     default:
       return (cell) => (columnKind === 'boolean' ? plain(cell) : numberOf(cell))
+  }
+}
+
+function bitsConverter(kind: DatabaseKind, type: string): Convert {
+  const size = Number(/^bit\((\d+)/.exec(type)?.[1] ?? 1)
+  const isBits = (text: string): boolean => (text.length === size || type.includes('varying')) && /^[01]*$/.test(text)
+  return ({ data, schema }) => {
+    // Schemaless JSON encodes bit strings of a fixed length as base64.
+    const isText = typeof data !== 'string' || schema !== undefined || isBits(data)
+    const value = isText ? plain({ data, schema }) : bitsText(Buffer.from(data, 'base64'), size)
+    const bits = typeof value === 'boolean' ? String(Number(value)) : value
+    if (kind !== 'mysql' || typeof bits !== 'string') return bits
+    return Buffer.from(BigInt(`0b${bits}`).toString(16).padStart(16, '0'), 'hex')
   }
 }
 
@@ -121,7 +128,11 @@ function listOf(data: Data, schema: Schema | undefined, element: Convert): SqlVa
   if (!Array.isArray(list)) return plain({ data, schema })
   const items = schema?.items
   return list.map((item: Data) =>
-    item === null ? null : Array.isArray(item) ? listOf(item, items, element) : element({ data: item, schema: items }),
+    item === null
+      ? null
+      : Array.isArray(item)
+        ? listOf(item, items?.type === 'array' ? items : schema, element)
+        : element({ data: item, schema: items }),
   )
 }
 

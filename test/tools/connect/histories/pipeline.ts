@@ -1,0 +1,72 @@
+/** The servers that all histories share: PostgreSQL, a cluster, a worker for sources, and a worker for sinks. */
+import { chmod, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { Admin } from '../../../../lib/client/index.ts'
+import { createCluster } from '../../../../lib/tools/testing/index.ts'
+import { runChild } from '../../../support/children.ts'
+import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
+import { startPostgres } from '../databases.ts'
+import { setup } from '../postgres-types.ts'
+import { ask, startWorker } from '../workers.ts'
+
+export type Pipeline = Awaited<ReturnType<typeof startPipeline>>
+
+/** Compiles locales with other formats of `money`, if the system has their sources. */
+async function compileLocales(folder: string): Promise<readonly string[]> {
+  await chmod(folder, 0o755)
+  const locales = ['C']
+  for (const name of ['nl_NL', 'ja_JP']) {
+    const result = await runChild('localedef', ['-i', name, '-f', 'UTF-8', join(folder, `${name}.UTF-8`)]).catch(() => undefined)
+    locales.push(result?.code === 0 ? `${name}.UTF-8` : 'C')
+  }
+  return locales
+}
+
+/** Starts the servers. PostgreSQL must be installed. */
+export async function startPipeline() {
+  const folder = await temporaryFolder()
+  const locales = await compileLocales(folder)
+  process.env['LOCPATH'] = folder
+  const server = (await startPostgres())!
+  delete process.env['LOCPATH']
+  const template = await server.connect('template1')
+  await template.run([...setup, 'create schema other', 'create schema copy'].join(';'))
+  await template.close()
+  const cluster = await createCluster({ config: { 'group.min.session.timeout.ms': 1000 } })
+  // Histories drop and convert columns, which the default level forbids.
+  await ask(cluster.schemaRegistryUrl, 'PUT', '/config', { compatibility: 'NONE' })
+  const start = async (group: string) => {
+    const topics = ['config', 'offset', 'status'].map((kind) => `${kind}.storage.topic=${group}-${kind}\n${kind}.storage.partitions=1`)
+    await writeFile(join(folder, group), [`group.id=${group}`, 'session.timeout.ms=3000', ...topics].join('\n'))
+    return startWorker(cluster.bootstrap, join(folder, group))
+  }
+  const workers = { sources: start('sources'), sinks: start('sinks') }
+  const admin = new Admin({ bootstrapServers: cluster.bootstrap })
+  let last: Promise<unknown> = Promise.resolve()
+  const withoutKills = (work: () => Promise<unknown>) => (last = last.then(work, work))
+  return {
+    server,
+    admin,
+    locales,
+    /** Calls the REST API, and repeats the request if the worker was killed meanwhile. */
+    async ask(group: keyof typeof workers, method: string, path: string, body?: object) {
+      for (;;) {
+        const worker = workers[group]
+        const response = await (await worker).ask(method, `/connectors/${path}`, body).catch((error: unknown) => {
+          if (worker === workers[group]) throw error
+        })
+        if (response === undefined) continue
+        if (response.status >= 400 && method !== 'DELETE') throw new Error(`${path}: ${JSON.stringify(response.json)}`)
+        return response.json
+      }
+    },
+    withoutKills,
+    killSources: () => withoutKills(() => (workers.sources = workers.sources.then(({ child }) => (child.process.kill('SIGKILL'), start('sources'))))),
+    async stop(): Promise<void> {
+      for (const worker of Object.values(workers)) (await worker).child.process.kill('SIGKILL')
+      await admin.close()
+      await Promise.all([cluster.stop(), server.stop()])
+      await removeFolder(folder)
+    },
+  }
+}
