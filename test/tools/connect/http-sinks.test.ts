@@ -281,7 +281,11 @@ t.test('the search sink deletes an upserted document, also when the upsert must 
     // An update increments the document's version, and an external version must be greater than the stored one.
     let [version, exists] = [0, false]
     const server = await serve(t, ({ body }, number) => {
-      const actions = body.trim().split('\n').map((line) => JSON.parse(line)).filter((line) => !('doc' in line))
+      const actions = body
+        .trim()
+        .split('\n')
+        .map((line) => JSON.parse(line))
+        .filter((line) => !('doc' in line))
       const items = actions.map((action) => {
         if ('update' in action && number === throttled) return { update: { status: 429 } }
         if (action.delete?.version <= version) return { delete: { status: 409 } }
@@ -290,7 +294,11 @@ t.test('the search sink deletes an upserted document, also when the upsert must 
       })
       return { status: 200, body: JSON.stringify({ items }) }
     })
-    const { write } = await open(searchSink, { 'connection.url': server.url, 'write.method': 'upsert', 'behavior.on.null.values': 'delete' })
+    const { write } = await open(searchSink, {
+      'connection.url': server.url,
+      'write.method': 'upsert',
+      'behavior.on.null.values': 'delete',
+    })
     await write(record(0, 'a', { count: 1 }), record(1, 'a', null))
     t.strictSame({ exists, requests: server.requests.length }, { exists: false, requests: 1 + throttled })
   }
@@ -298,7 +306,10 @@ t.test('the search sink deletes an upserted document, also when the upsert must 
 
 t.test('the search sink reports the records and values that do not reach the index', async (t) => {
   const error = { reason: '[a]: version conflict, current version [9] is higher or equal to the one provided [1]' }
-  const server = await serve(t, () => ({ status: 200, body: JSON.stringify({ items: [{ index: { status: 409, error } }] }) }))
+  const server = await serve(t, () => ({
+    status: 200,
+    body: JSON.stringify({ items: [{ index: { status: 409, error } }] }),
+  }))
   const { write, warnings } = await open(searchSink, { 'connection.url': server.url, 'drop.invalid.message': 'true' })
   await write(record(0, 'a', 'text'), record(1, 'a', { note: '__debezium_unavailable_value' }))
   assertMatch(t, warnings, [/^drop.invalid.message skipped/, /set write.method=upsert$/, /have higher versions/])
@@ -308,6 +319,9 @@ t.test("a record's content type does not depend on its batch, and a missing URL 
   const server = await serve(t, () => ({ status: 200 }))
   const { write, warnings } = await open(httpSink, { 'http.url': `${server.url}/\${key}`, 'batch.max.size': '9' })
   await write(record(0, 'a', { id: 1 }), record(1, 'a', 'text'), record(2, null, 'text'))
-  t.strictSame(server.requests.map(({ headers }) => headers['content-type']), ['application/json', 'text/plain', 'text/plain'])
+  t.strictSame(
+    server.requests.map(({ headers }) => headers['content-type']),
+    ['application/json', 'text/plain', 'text/plain'],
+  )
   t.strictSame(warnings, ['records of Alerts have no key, so "null" was used for it in http.url'])
 })

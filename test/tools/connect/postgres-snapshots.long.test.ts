@@ -22,14 +22,23 @@ async function scene(t: Test, schema: string, common = {}) {
   await database.run(`${schema} create table marker (n serial primary key)`)
   const tasks: SourceTask[] = []
   const task = () => tasks.at(-1)!
-  t.teardown(() => task().stop().finally(() => database.close()))
+  t.teardown(() =>
+    task()
+      .stop()
+      .finally(() => database.close()),
+  )
   const events = (table: string) =>
-    tasks.flatMap(({ records }) => records).flatMap((record) => (record.topic === `shop.public.${table}` && payload(record)) || [])
+    tasks
+      .flatMap(({ records }) => records)
+      .flatMap((record) => (record.topic === `shop.public.${table}` && payload(record)) || [])
   return {
     task,
     events,
     run: (sql: string) => database.run(sql),
-    ids: (table: string) => events(table).map(({ after }) => after.id).sort((a, b) => a - b),
+    ids: (table: string) =>
+      events(table)
+        .map(({ after }) => after.id)
+        .sort((a, b) => a - b),
     async start(config = {}, limit = Infinity) {
       tasks.push(new SourceTask(server).resume(task()))
       await task().start({ 'database.dbname': name, 'slot.name': name, ...common, ...config }, limit)
@@ -38,7 +47,7 @@ async function scene(t: Test, schema: string, common = {}) {
     /** Waits until the snapshots are complete and all changes have been streamed. */
     async settle() {
       for (let round = 0; round < 2; round++) {
-        await task().until('the snapshots', () => task().offset?.['lsn'] !== undefined && !/"(snapshot|request)\\?":/.test(JSON.stringify([...task().ledger.values()])))
+        await task().snapshotsEnded()
         const { length } = events('marker')
         await database.run('insert into marker default values')
         await task().until('the marker', () => events('marker').length > length)
@@ -50,7 +59,9 @@ async function scene(t: Test, schema: string, common = {}) {
 const upTo = (length: number) => Array.from({ length }, (_, index) => index + 1)
 
 t.test('changes stream during a repeated snapshot, which resumes and never overwrites them', options, async (t) => {
-  const { start, settle, task, run, events } = await scene(t, filled('big', 12_000) + filled('small', 1), { 'snapshot.mode': 'no_data' })
+  const { start, settle, task, run, events } = await scene(t, filled('big', 12_000) + filled('small', 1), {
+    'snapshot.mode': 'no_data',
+  })
   await start()
   await settle()
   await task().stop()
@@ -66,8 +77,18 @@ t.test('changes stream during a repeated snapshot, which resumes and never overw
   await run('commit')
   await settle()
   const state = new Map(events('big').map(({ after }) => [after.id, after.n]))
-  t.strictSame(events('big').flatMap(({ op, after }) => (op === 'r' ? after.id : [])), upTo(12_000))
-  t.strictSame([...state].filter(([, n]) => n > 0), [[1, 1], [2, 2], [11_000, 1]])
+  t.strictSame(
+    events('big').flatMap(({ op, after }) => (op === 'r' ? after.id : [])),
+    upTo(12_000),
+  )
+  t.strictSame(
+    [...state].filter(([, n]) => n > 0),
+    [
+      [1, 1],
+      [2, 2],
+      [11_000, 1],
+    ],
+  )
 })
 
 t.test('reads an older table that is added during the initial snapshot', options, async (t) => {
@@ -78,42 +99,65 @@ t.test('reads an older table that is added during the initial snapshot', options
   t.strictSame({ older: ids('older'), big: ids('big') }, { older: [1, 2, 3], big: upTo(9000) })
 })
 
-t.test('an interrupted snapshot delivers rows without a key once, and counts those that it lost', options, async (t) => {
-  const { start, settle, task, run, ids } = await scene(t, filled('lines', 9000, '') + filled('later', 3, ''))
-  await start({}, 1)
-  await run('insert into lines values (9001); delete from later where id = 2; insert into later values (4)')
-  await start()
-  await settle()
-  t.strictSame({ lines: ids('lines'), later: ids('later') }, { lines: upTo(9001), later: [1, 3, 4] })
-  assertMatch(t, task().reports.at(-1), containing('1 rows of public.later, which has no key, were updated or deleted'))
-})
+t.test(
+  'an interrupted snapshot delivers rows without a key once, and counts those that it lost',
+  options,
+  async (t) => {
+    const { start, settle, task, run, ids } = await scene(t, filled('lines', 9000, '') + filled('later', 3, ''))
+    await start({}, 1)
+    await run('insert into lines values (9001); delete from later where id = 2; insert into later values (4)')
+    await start()
+    await settle()
+    t.strictSame({ lines: ids('lines'), later: ids('later') }, { lines: upTo(9001), later: [1, 3, 4] })
+    assertMatch(
+      t,
+      task().reports.at(-1),
+      containing('1 rows of public.later, which has no key, were updated or deleted'),
+    )
+  },
+)
 
 t.test('delivers each row of a partition once, whatever has happened to the partition', options, async (t) => {
   const part = (id: number) => `create table part${id} partition of events for values in (${id});`
   const schema = `create table events (id int primary key) partition by list (id); ${[1, 2, 3].map(part).join('')}`
-  const { start, settle, task, run, ids } = await scene(t, schema, { 'table.include.list': 'public.events,public.marker' })
+  const { start, settle, task, run, ids } = await scene(t, schema, {
+    'table.include.list': 'public.events,public.marker',
+  })
   await start()
   await settle()
   await task().stop()
   await run(`${[4, 5, 6].map(part).join('')} insert into events select generate_series(1, 6)`)
-  await run('alter table part1 rename to january; alter table events detach partition part2; drop table part3, part5; alter table events detach partition part6')
-  await run('create table part7 (id int primary key); insert into part7 values (7); alter table events attach partition part7 for values in (7)')
+  await run(
+    'alter table part1 rename to january; alter table events detach partition part2; drop table part3, part5; alter table events detach partition part6',
+  )
+  await run(
+    'create table part7 (id int primary key); insert into part7 values (7); alter table events attach partition part7 for values in (7)',
+  )
   await start()
   await settle()
   t.strictSame(ids('events'), upTo(7))
-  t.strictSame(task().reports.at(-1)?.match(/part\d/g), ['part2', 'part3', 'part5', 'part6'])
+  t.strictSame(
+    task()
+      .reports.at(-1)
+      ?.match(/part\d/g),
+    ['part2', 'part3', 'part5', 'part6'],
+  )
 })
 
-t.test('without snapshots, reads the first rows of a new table but not the rows of an added one', options, async (t) => {
-  const { start, settle, task, run, ids } = await scene(t, filled('older', 3), { 'snapshot.mode': 'no_data' })
-  await start({ 'table.exclude.list': 'public.older' })
-  await settle()
-  await task().stop()
-  await run(filled('fresh', 3))
-  await start()
-  await settle()
-  t.strictSame({ older: ids('older'), fresh: ids('fresh') }, { older: [], fresh: [1, 2, 3] })
-})
+t.test(
+  'without snapshots, reads the first rows of a new table but not the rows of an added one',
+  options,
+  async (t) => {
+    const { start, settle, task, run, ids } = await scene(t, filled('older', 3), { 'snapshot.mode': 'no_data' })
+    await start({ 'table.exclude.list': 'public.older' })
+    await settle()
+    await task().stop()
+    await run(filled('fresh', 3))
+    await start()
+    await settle()
+    t.strictSame({ older: ids('older'), fresh: ids('fresh') }, { older: [], fresh: [1, 2, 3] })
+  },
+)
 
 t.test('continues from the offsets of Samsa 0.6', options, async (t) => {
   const { start, settle, task, run, ids } = await scene(t, filled('a', 2) + filled('b', 3) + filled('c', 1))

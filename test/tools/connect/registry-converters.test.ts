@@ -26,6 +26,7 @@ function converters(topic: string, config: Record<string, string>) {
   const task = new Task({
     name: 'test',
     task: 0,
+    warn() {},
     texts: new Map(Object.entries({ 'connector.class': 'Test', ...config })),
     logger: silentLogger,
     clock: systemClock,

@@ -101,6 +101,7 @@ export async function roundTrip(
       return record.topic === 'shop.public.done' && row?.id === index && ops.includes(event?.['op'] as string)
     }
     await task.until('the last record', () => task.records.some(isDone), 120_000)
+    await task.snapshotsEnded()
   }
   await task.stop()
   records.push(...task.records)

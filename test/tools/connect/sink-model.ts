@@ -96,10 +96,7 @@ class Run {
    * step.
    */
   #compactedFrom = Infinity
-  /**
-   * The timestamps to choose from. In some runs none is close to the current date, so the sink cannot use one to infer
-   * their unit.
-   */
+  /** The timestamps to choose from. */
   readonly #times: readonly number[]
 
   constructor(random: Seeded, url: string, database: Database) {
@@ -274,6 +271,7 @@ class Run {
       Object.entries({
         ...{ 'connection.url': this.#url, 'insert.mode': 'upsert', 'pk.mode': 'record_key', 'pk.fields': 'id' },
         ...{ 'delete.enabled': 'true', 'auto.create': 'true', 'offsets.table': '', topics: this.#table },
+        'time.units': 'milliseconds',
       }),
     )
     const reject = (record: SinkRecord): Promise<void> => {
@@ -284,7 +282,7 @@ class Run {
     const sink = await sqlSink.open({
       ...{ name: 'model', task: 0, texts, logger: silentLogger, clock: systemClock },
       config: settingValues(sqlSink.settings, texts),
-      ...{ report: () => undefined, done: () => undefined, reject },
+      ...{ report: () => undefined, warn: () => undefined, done: () => undefined, reject },
     })
     try {
       for (;;) {

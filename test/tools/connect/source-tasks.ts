@@ -88,6 +88,12 @@ export class SourceTask {
     this.#done.catch(() => undefined)
   }
 
+  /** Waits until no snapshot is requested or unfinished. */
+  snapshotsEnded(): Promise<unknown> {
+    const isBusy = () => /"(snapshot|request)\\?":/.test(JSON.stringify([...this.ledger.values()]))
+    return this.until('the snapshots have ended', () => this.offset?.['lsn'] !== undefined && !isBusy(), 120_000)
+  }
+
   has(count: number): Promise<unknown> {
     return this.until(`${count} records, not ${this.records.length}`, () => this.records.length >= count)
   }

@@ -25,16 +25,33 @@ async function scene(t: Test, url: string) {
     kind,
     run: (sql: string) => database.run(sql),
     async read(table: string, columns: string, order = 'id'): Promise<readonly string[]> {
-      const texts = columns.split(' ').map((name) => `cast(${name} as ${kind === 'mysql' ? 'char' : 'text'}) as ${name}_text`)
+      const texts = columns
+        .split(' ')
+        .map((name) => `cast(${name} as ${kind === 'mysql' ? 'char' : 'text'}) as ${name}_text`)
       const { rows } = await database.run(`select ${texts.join()} from ${table} order by ${order}`)
-      return rows.map((row) => Object.values(row).map((text) => String(text).replace(/\.0+$|(\.\d+?)0+$/, '$1')).join(' '))
+      return rows.map((row) =>
+        Object.values(row)
+          .map((text) => String(text).replace(/\.0+$|(\.\d+?)0+$/, '$1'))
+          .join(' '),
+      )
     },
     /** Writes one batch as a task with `errors.tolerance=all` does. */
     async write(topic: string, config: object, changes: readonly Change[]) {
-      const records = new Set(changes.map(([id, json], offset) => ({ topic, offset, key: { data: { id } }, value: { data: parseJson(json) } }) as SinkRecord))
+      const records = new Set(
+        changes.map(
+          ([id, json], offset) =>
+            ({ topic, offset, key: { data: { id } }, value: { data: parseJson(json) } }) as SinkRecord,
+        ),
+      )
       const [rejected, warnings]: [number[], string[]] = [[], []]
       const reject = (record: SinkRecord) => void (records.delete(record), rejected.push(record.offset))
-      const settings = { 'connection.url': url, 'insert.mode': 'upsert', 'pk.mode': 'record_key', 'offsets.table': '', ...config }
+      const settings = {
+        'connection.url': url,
+        'insert.mode': 'upsert',
+        'pk.mode': 'record_key',
+        'offsets.table': '',
+        ...config,
+      }
       const sink = await openSink(sqlSink, settings, { reject, warn: (text) => warnings.push(text) })
       try {
         await sink.write([...records], [])
@@ -60,7 +77,9 @@ async function testRandomBatches(t: Test, url: string): Promise<void> {
     const body = `begin insert into ${table}_log (id, b) values (new.id, new.b); ${kind === 'postgresql' ? 'return new;' : ''} end`
     if (kind === 'postgresql') await run(`create function log_${table}() returns trigger language plpgsql as '${body}'`)
     for (const event of table.endsWith('audited') ? ['insert', 'update'] : [])
-      await run(`create trigger ${table}_${event} after ${event} on ${table} for each row ${kind === 'postgresql' ? `execute function log_${table}()` : body}`)
+      await run(
+        `create trigger ${table}_${event} after ${event} on ${table} for each row ${kind === 'postgresql' ? `execute function log_${table}()` : body}`,
+      )
   }
   for (let seed = chooseSeed(); seed < chooseSeed() + rounds(2); seed++)
     for (const mode of ['insert', 'upsert', 'update'])
@@ -68,13 +87,25 @@ async function testRandomBatches(t: Test, url: string): Promise<void> {
         const random = seeded(seed)
         const [batch, single] = [`batch_${variant}`, `single_${variant}`]
         for (const table of [batch, single])
-          for (const sql of [`delete from ${table}`, `insert into ${table} (id) values (0), (1), (2), (3), (4), (5)`, `delete from ${table}_log`]) await run(sql)
+          for (const sql of [
+            `delete from ${table}`,
+            `insert into ${table} (id) values (0), (1), (2), (3), (4), (5)`,
+            `delete from ${table}_log`,
+          ])
+            await run(sql)
         const changes: Change[] = []
         for (let index = 1; index <= 50; index++) {
           const id = random.below(8)
-          const values = { a: 2n ** 62n + BigInt(index), b: seed % 2 === 0 && random.below(5) === 0 ? 0 : index, c: random.pick([null, index]) }
+          const values = {
+            a: 2n ** 62n + BigInt(index),
+            b: seed % 2 === 0 && random.below(5) === 0 ? 0 : index,
+            c: random.pick([null, index]),
+          }
           const names = random.below(12) === 0 ? [] : random.pick(['a', 'b', 'ab', 'bc', 'abc']).split('')
-          changes.push([id, names.length === 0 ? 'null' : `{${names.map((name) => `"${name}":${values[name]}`).join()}}`])
+          changes.push([
+            id,
+            names.length === 0 ? 'null' : `{${names.map((name) => `"${name}":${values[name]}`).join()}}`,
+          ])
           const exists = (await run(`select id from ${single} where id = ${id}`)).rows.length > 0
           const update = `update ${single} set ${names.map((name) => `${name} = ${values[name]}`).join()} where id = ${id}`
           const insert = `insert into ${single} (id, ${names.join()}) values (${id}, ${names.map((name) => String(values[name])).join()})`
@@ -84,7 +115,10 @@ async function testRandomBatches(t: Test, url: string): Promise<void> {
           })
         }
         await write(batch, { 'insert.mode': mode, 'delete.enabled': 'true' }, changes)
-        const state = async (table: string) => ({ rows: await read(table, 'id a b c'), log: await read(`${table}_log`, 'id b', 'place') })
+        const state = async (table: string) => ({
+          rows: await read(table, 'id a b c'),
+          log: await read(`${table}_log`, 'id b', 'place'),
+        })
         t.strictSame(await state(batch), await state(single), `${mode}, ${variant}: ${repeatRoundCommand(seed)}`)
       }
 }
@@ -94,14 +128,23 @@ async function testDigits(t: Test, url: string): Promise<void> {
   const evolve = { 'auto.create': 'true', 'auto.evolve': 'true' }
   await run('create table posts (id int primary key, author bigint not null default 5)')
   await write('posts', evolve, [[1, '{"author":1234567890123456789}']])
-  const { rejected } = await write('posts', evolve, [[2, '{"author":1.5}'], [3, '{}'], [4, '{"author":null}']])
-  t.strictSame({ rows: await read('posts', 'author'), rejected }, { rows: ['1234567890123456789', '1.5', '5'], rejected: [2] })
+  const { rejected } = await write('posts', evolve, [
+    [2, '{"author":1.5}'],
+    [3, '{}'],
+    [4, '{"author":null}'],
+  ])
+  t.strictSame(
+    { rows: await read('posts', 'author'), rejected },
+    { rows: ['1234567890123456789', '1.5', '5'], rejected: [2] },
+  )
   const amount: Change = [1, '{"amount":1234.123456789012345678}']
   t.strictSame(await write('wallets', evolve, [amount]), { rejected: [], warnings: [] })
   t.strictSame(await read('wallets', 'amount'), ['1234.123456789012345678'])
   for (const [index, type] of ['numeric(10,2)', 'double precision', 'real'].entries()) {
     await run(`create table narrow${index} (id int primary key, amount ${type})`)
-    assertMatch(t, (await write(`narrow${index}`, {}, [amount, [2, '{"amount":0.10}']])).warnings, [/^column amount .* rounds values/])
+    assertMatch(t, (await write(`narrow${index}`, {}, [amount, [2, '{"amount":0.10}']])).warnings, [
+      /^column amount .* rounds values/,
+    ])
   }
   if (kind !== 'mysql') return
   await run('create table masks (id int primary key, mask bit(64))')
@@ -116,24 +159,42 @@ async function testReferences(t: Test, url: string): Promise<void> {
   const reference = `parcel int, foreign key (parcel) references parcels (id) ${kind === 'mysql' ? '' : 'deferrable initially deferred'}`
   await run(`create table labels (id int primary key, note int, ${reference})`)
   await run(`create table scans (note int, ${reference})`)
-  const changes: Change[] = [[1, '{"parcel":9}'], [1, '{"note":1}'], [2, '{"parcel":1,"note":2}']]
+  const changes: Change[] = [
+    [1, '{"parcel":9}'],
+    [1, '{"note":1}'],
+    [2, '{"parcel":1,"note":2}'],
+  ]
   for (const [table, config] of Object.entries({ labels: {}, scans: { 'insert.mode': 'insert', 'pk.mode': 'none' } })) {
     const { rejected } = await write(table, config, changes)
-    t.strictSame({ rejected, rows: await read(table, 'note parcel', 'note') }, { rejected: [0], rows: ['1 null', '2 1'] }, table)
+    t.strictSame(
+      { rejected, rows: await read(table, 'note parcel', 'note') },
+      { rejected: [0], rows: ['1 null', '2 1'] },
+      table,
+    )
   }
 }
 
 async function testUnits(t: Test, url: string): Promise<void> {
   const { kind, run, read, write } = await scene(t, url)
   await run(`create table people (id int primary key, born ${kind === 'mysql' ? 'datetime' : 'timestamp'}, lap time)`)
-  const changes: Change[] = [[1, '{"born":1641600000,"lap":70000000}'], [2, '{"born":486432000000}']]
+  const changes: Change[] = [
+    [1, '{"born":1641600000,"lap":70000000}'],
+    [2, '{"born":486432000000}'],
+  ]
   await assertRejects(t, write('people', {}, changes), { name: 'ConfigError', message: /Set time.units=lap:UNIT/ })
   assertMatch(t, (await write('people', {}, changes.slice(1))).warnings, [/time.units=born:milliseconds$/])
-  t.strictSame(await write('people', { 'time.units': 'milliseconds,people.lap:microseconds' }, changes), { rejected: [], warnings: [] })
+  t.strictSame(await write('people', { 'time.units': 'milliseconds,people.lap:microseconds' }, changes), {
+    rejected: [],
+    warnings: [],
+  })
   t.strictSame(await read('people', 'born lap'), ['1970-01-20 00:00:00 00:01:10', '1985-06-01 00:00:00 null'])
 }
 
-const urls = { SQLite: `jdbc:sqlite:${join(folder, 'test.db')}?foreign_keys=true&synchronous=off`, PostgreSQL: postgres?.url, MariaDB: mariadb?.url }
+const urls = {
+  SQLite: `jdbc:sqlite:${join(folder, 'test.db')}?foreign_keys=true&synchronous=off`,
+  PostgreSQL: postgres?.url,
+  MariaDB: mariadb?.url,
+}
 for (const [name, url] of Object.entries(urls))
   t.test(name, { skip: url === undefined && `${name} is not installed` }, async (t) => {
     await t.test('a batch equals single statements in each insert mode', (t) => testRandomBatches(t, url))

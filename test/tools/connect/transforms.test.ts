@@ -66,7 +66,7 @@ t.test('transforms schemaless values', (t) => {
       Date.UTC(2000, 9, 10, 20, 55, 36),
     ],
     ['TimestampConverter$Value', { 'target.type': 'unix', format: 'yy-MM-dd' }, '26-12-24', Date.UTC(2026, 11, 24)],
-    ['TimestampConverter$Value', { 'target.type': 'Time' }, Date.UTC(1969, 11, 31, 18), 18 * 3_600_000],
+    ['TimestampConverter$Value', { 'target.type': 'Time' }, Date.UTC(1969, 11, 31, 18), new Date(18 * 3_600_000)],
   ]
   for (const [type, settings, value, expected] of cases)
     t.strictSame(chain(type, settings)(record(value))?.value.data, expected, `${type} ${JSON.stringify(settings)}`)
@@ -141,8 +141,12 @@ t.test("unwraps Debezium's change events", (t) => {
   const update = { before: { id: 1, a: 'x' }, after: { id: 1, a: 'y' }, source, op: 'u', ts_ms: 6 }
   const deletion = { before: { id: 1, a: 'y' }, after: null, source, op: 'd', ts_ms: 7 }
   const values = (settings: Readonly<Record<string, string>>): (Data | undefined)[] =>
-    [update, deletion, null].map((value) => chain(unwrap, settings)(record(value))?.value.data)
-  t.strictSame(values({}), [{ id: 1, a: 'y' }, undefined, null], 'the tombstone is kept')
+    [update, deletion, null]
+      .map((value) => record(value))
+      .map(chain(unwrap, settings))
+      .map((changed) => changed?.value.data)
+  t.strictSame(values({}), [{ id: 1, a: 'y' }, null, undefined], 'a delete becomes one tombstone')
+  t.equal(chain(unwrap, {})(record(null))?.value.data, null, 'a tombstone without its delete is kept')
   t.strictSame(values({ 'drop.tombstones': 'false', 'delete.handling.mode': 'none' }), [{ id: 1, a: 'y' }, null, null])
   t.strictSame(
     values({ 'delete.tombstone.handling.mode': 'rewrite', 'add.fields': 'op,table,source.ts_ms,lsn:place' }),

@@ -13,8 +13,17 @@ export interface WorkerProcess {
 }
 
 /** Starts a worker. */
-export async function startWorker(bootstrap: string, ...args: readonly string[]): Promise<WorkerProcess> {
-  const all = [program, 'connect', 'run', '--port', '0', '--json', '--bootstrap', bootstrap, ...args]
+export function startWorker(bootstrap: string, ...args: readonly string[]): Promise<WorkerProcess> {
+  return startWorkerOf(program, bootstrap, args)
+}
+
+/** Starts a worker of another build. */
+export async function startWorkerOf(
+  script: string,
+  bootstrap: string,
+  args: readonly string[],
+): Promise<WorkerProcess> {
+  const all = [script, 'connect', 'run', '--port', '0', '--json', '--bootstrap', bootstrap, ...args]
   const child = await startChild(process.execPath, all, { env: { ...process.env, NO_COLOR: '1' } })
   const url = await until('the worker has printed its URL', () => {
     if (child.ending() !== undefined) throw new Error(`the worker exited: ${child.stderr()}`)

@@ -139,7 +139,7 @@ class PostgresChanges implements Source {
           yield this.#batchOf(events, offset)
           if (mustCommit === true) await this.#untilStored(signal)
         }
-        if (this.#context.config['snapshot.mode'] === 'initial_only' && isLogOffset(this.#offset)) return
+        if (this.#context.config['snapshot.mode'] === 'initial_only' && this.#task.ledger.pending.size === 0) return
         continue
       } catch (error) {
         if (signal.aborted) return
@@ -201,7 +201,12 @@ class PostgresChanges implements Source {
     else await surveyor.publish()
     await surveyor.refresh(this.#offset)
     const options = await readValueOptions(client, config)
-    const recorder = new Recorder(context, capture, (name, text) => ledger.addGap({ name, kind: 'missing', text }), options)
+    const recorder = new Recorder(
+      context,
+      capture,
+      (name, text) => ledger.addGap({ name, kind: 'missing', text }),
+      options,
+    )
     const session = { ...this.#task, client, surveyor, recorder }
     const identity = { server: server.id, timeline: server.timeline, choice: capture.choice }
     const isFinite = config['snapshot.mode'] === 'initial_only'

@@ -29,8 +29,14 @@ export class History {
     this.#random = seeded(seed)
     this.#name = `h${seed}`
     const { rejects } = (this.#converter = converters[seed % converters.length]!)
-    const types = allTypes.map(([type, values]) => [type, values.filter((value) => !rejects?.test(`${type} ${value}`))] as const)
-    this.#workload = new Workload(this.#random, types)
+    const types = allTypes.map(
+      ([type, values]) => [type, values.filter((value) => !rejects?.test(`${type} ${value}`))] as const,
+    )
+    // The first history of each converter has all types. The others are cheaper with a sample.
+    this.#workload = new Workload(
+      this.#random,
+      seed <= converters.length ? types : Array.from({ length: 16 }, () => this.#random.pick(types)),
+    )
   }
 
   /** The kinds of events that the history contained. */
@@ -48,8 +54,17 @@ export class History {
     this.#gate = await startGate(server.port, this.#random.below(60_000))
     try {
       // These settings apply to the connectors, but not to the open connection of the workload.
-      const settings = { lc_monetary: locales, timezone: ['UTC', 'Asia/Kathmandu', 'America/St_Johns'], datestyle: ['ISO', 'German', 'SQL, DMY'], intervalstyle: ['postgres', 'sql_standard'] }
-      for (const [key, values] of Object.entries(settings)) await this.#run(`alter database ${name} set ${key} = '${this.#random.pick(values)}'`)
+      const settings = {
+        lc_monetary: locales,
+        timezone: ['UTC', 'Asia/Kathmandu', 'America/St_Johns'],
+        datestyle: ['ISO', 'German', 'SQL, DMY'],
+        intervalstyle: ['postgres', 'sql_standard'],
+      }
+      for (const [key, values] of Object.entries(settings)) {
+        const value = this.#random.pick(values)
+        this.actions.add(value)
+        await this.#run(`alter database ${name} set ${key} = '${value}'`)
+      }
       await this.#capture()
       return await this.#compare()
     } finally {
@@ -111,8 +126,12 @@ export class History {
     const { tables, columns, altered } = this.#workload
     const names = ['t_all', ...tables.flatMap(({ name }) => /^public\.(.*)/.exec(name)?.[1] ?? [])]
     for (const name of names) {
-      const own = [...columns].filter(([column]) => column.startsWith(name === 't_all' ? 'c' : 'v')).map((entry) => entry.join(' '))
-      await this.#run(`create table copy.${name} (id int ${name.startsWith('k') ? '' : 'primary key'}, n bigint, large text, ${own.join()})`)
+      const own = [...columns]
+        .filter(([column]) => column.startsWith(name === 't_all' ? 'c' : 'v'))
+        .map((entry) => entry.join(' '))
+      await this.#run(
+        `create table copy.${name} (id int ${name.startsWith('k') ? '' : 'primary key'}, n bigint, large text, ${own.join()})`,
+      )
     }
     await this.#copy(names)
     const status = await this.#status('sources', this.#name)
@@ -122,15 +141,20 @@ export class History {
     const repaired: string[] = []
     for (const name of names) {
       const differences = await differencesOf(this.#database, name, this.#converter.name)
-      faults.push(...differences.filter(({ warning }) => !warning.test(status)).map(({ text }) => `without a warning: ${text}`))
-      if (status.includes(`copies of public.${name} `) && !altered.has(`public.${name}`)) faults.push(`needless warning about ${name}`)
+      faults.push(
+        ...differences.filter(({ warning }) => !warning.test(status)).map(({ text }) => `without a warning: ${text}`),
+      )
+      if (status.includes(`copies of public.${name} `) && !altered.has(`public.${name}`))
+        faults.push(`needless warning about ${name}`)
       if (differences.some(({ isInherent }) => !isInherent)) repaired.push(name)
     }
     if (repaired.length === 0) return faults
     this.actions.add('repair')
     await this.#run(`truncate ${repaired.map((name) => `copy.${name}`).join()}`)
     // A request that is repeated after a kill would deliver the rows of a table without a key twice.
-    await this.#pipeline.withoutKills(() => ask('sources', 'POST', `${this.#name}/snapshot`, { tables: repaired.map((name) => `public.${name}`) }))
+    await this.#pipeline.withoutKills(() =>
+      ask('sources', 'POST', `${this.#name}/snapshot`, { tables: repaired.map((name) => `public.${name}`) }),
+    )
     await this.#settle()
     await this.#copy(names)
     for (const name of repaired)
@@ -177,7 +201,9 @@ export class History {
         ...(kind === 'keyed' && { 'insert.mode': 'upsert', 'pk.mode': 'record_key', 'delete.enabled': 'true' }),
         ...(this.#converter.sinkConfig ?? this.#converter.config),
       })
-      const partitions = (await Promise.all(topics.map((topic) => admin.describeTopic(topic)))).flatMap(({ name: topic, partitions }) => partitions.map(({ partition }) => ({ topic, partition })))
+      const partitions = (await Promise.all(topics.map((topic) => admin.describeTopic(topic)))).flatMap(
+        ({ name: topic, partitions }) => partitions.map(({ partition }) => ({ topic, partition })),
+      )
       const total = (await admin.listOffsets(partitions, 'latest')).reduce((sum, { nextOffset }) => sum + nextOffset, 0)
       const isWritten = async () => {
         await pause()
@@ -193,7 +219,8 @@ export class History {
   async #status(group: 'sources' | 'sinks', name: string): Promise<string> {
     const [task] = (await this.#pipeline.ask(group, 'GET', `${name}/status`)).tasks
     if (task?.state === 'FAILED') throw new Error(`${name} has failed: ${task.trace}`)
-    if (task?.detail !== undefined && task.detail !== this.trace.at(-1) && /retry|lost|reject/.test(task.detail)) this.trace.push(task.detail)
+    if (task?.detail !== undefined && task.detail !== this.trace.at(-1) && /retry|lost|reject/.test(task.detail))
+      this.trace.push(task.detail)
     return task?.detail ?? ''
   }
 
@@ -208,4 +235,4 @@ export class History {
 }
 
 /** Limits the load that polling puts on the workers. */
-const pause = () => new Promise((resolve) => setTimeout(resolve, 150))
+const pause = () => new Promise((resolve) => setTimeout(resolve, 300))

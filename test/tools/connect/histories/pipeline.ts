@@ -1,4 +1,5 @@
 /** The servers that all histories share: PostgreSQL, a cluster, a worker for sources, and a worker for sinks. */
+import { existsSync } from 'node:fs'
 import { chmod, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Admin } from '../../../../lib/client/index.ts'
@@ -11,13 +12,28 @@ import { ask, startWorker } from '../workers.ts'
 
 export type Pipeline = Awaited<ReturnType<typeof startPipeline>>
 
-/** Compiles locales with other formats of `money`, if the system has their sources. */
+/** Compiles locales with other formats of `money`, if the system has `localedef`. */
 async function compileLocales(folder: string): Promise<readonly string[]> {
   await chmod(folder, 0o755)
   const locales = ['C']
-  for (const name of ['nl_NL', 'ja_JP']) {
-    const result = await runChild('localedef', ['-i', name, '-f', 'UTF-8', join(folder, `${name}.UTF-8`)]).catch(() => undefined)
-    locales.push(result?.code === 0 ? `${name}.UTF-8` : 'C')
+  for (const digits of [2, 0]) {
+    const [name, source] = [`money${digits}`, join(folder, 'source')]
+    const format = {
+      currency_symbol: '"EUR"',
+      mon_decimal_point: '","',
+      mon_thousands_sep: '"."',
+      mon_grouping: 3,
+      negative_sign: '"-"',
+      frac_digits: digits,
+      n_cs_precedes: 1,
+      n_sign_posn: 2,
+    }
+    await writeFile(
+      source,
+      ['LC_MONETARY', ...Object.entries(format).map((entry) => entry.join(' ')), 'END LC_MONETARY\n'].join('\n'),
+    )
+    await runChild('localedef', ['--force', '-i', source, join(folder, name)]).catch(() => undefined)
+    locales.push(existsSync(join(folder, name, 'LC_MONETARY')) ? name : 'C')
   }
   return locales
 }
@@ -32,11 +48,13 @@ export async function startPipeline() {
   const template = await server.connect('template1')
   await template.run([...setup, 'create schema other', 'create schema copy'].join(';'))
   await template.close()
-  const cluster = await createCluster({ config: { 'group.min.session.timeout.ms': 1000 } })
+  const cluster = await createCluster({ set: { 'group.min.session.timeout.ms': 1000 } })
   // Histories drop and convert columns, which the default level forbids.
   await ask(cluster.schemaRegistryUrl, 'PUT', '/config', { compatibility: 'NONE' })
   const start = async (group: string) => {
-    const topics = ['config', 'offset', 'status'].map((kind) => `${kind}.storage.topic=${group}-${kind}\n${kind}.storage.partitions=1`)
+    const topics = ['config', 'offset', 'status'].map(
+      (kind) => `${kind}.storage.topic=${group}-${kind}\n${kind}.storage.partitions=1`,
+    )
     await writeFile(join(folder, group), [`group.id=${group}`, 'session.timeout.ms=3000', ...topics].join('\n'))
     return startWorker(cluster.bootstrap, join(folder, group))
   }
@@ -61,7 +79,11 @@ export async function startPipeline() {
       }
     },
     withoutKills,
-    killSources: () => withoutKills(() => (workers.sources = workers.sources.then(({ child }) => (child.process.kill('SIGKILL'), start('sources'))))),
+    killSources: () =>
+      withoutKills(
+        () =>
+          (workers.sources = workers.sources.then(({ child }) => (child.process.kill('SIGKILL'), start('sources')))),
+      ),
     async stop(): Promise<void> {
       for (const worker of Object.values(workers)) (await worker).child.process.kill('SIGKILL')
       await admin.close()

@@ -9,7 +9,9 @@ export async function startGate(target: number, budget: number) {
     const database = connect({ port: target, host: '127.0.0.1', noDelay: true })
     let isFetching = false
     for (const socket of [client, database])
-      sockets.add(socket.on('error', () => undefined).on('close', () => [client, database].forEach((end) => end.destroy())))
+      sockets.add(
+        socket.on('error', () => undefined).on('close', () => [client, database].forEach((end) => end.destroy())),
+      )
     client.on('data', (chunk) => {
       isFetching = chunk.includes('fetch all')
       database.write(chunk)
@@ -26,5 +28,11 @@ export async function startGate(target: number, budget: number) {
     sockets.clear()
     budget = next
   }
-  return { port: (server.address() as AddressInfo).port, isStalled: () => budget < 0, cut, open: () => (budget < 0 ? cut() : void (budget = Infinity)), close: () => (cut(), void server.close()) }
+  return {
+    port: (server.address() as AddressInfo).port,
+    isStalled: () => budget < 0,
+    cut,
+    open: () => (budget < 0 ? cut() : void (budget = Infinity)),
+    close: () => (cut(), void server.close()),
+  }
 }

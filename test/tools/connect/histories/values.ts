@@ -73,5 +73,9 @@ export const converters = [
   { name: 'strings', config: both('StringConverter'), sinkConfig: {} },
   { name: 'Avro', config: both('AvroConverter'), rejects: /\] {{|\) NaN|^timestamp 294276/ },
   { name: 'Protobuf', config: both('ProtobufConverter'), rejects: /\] {{|\) NaN|^timestamp 294276|\] .*,NULL/ },
-  { name: 'JSON Schema', config: both('JsonSchemaConverter'), rejects: /\] {{|\) NaN|^(real|double precision) (NaN|-?Inf)/ },
+  {
+    name: 'JSON Schema',
+    config: both('JsonSchemaConverter'),
+    rejects: /\] {{|\) NaN|^(real|double precision) (NaN|-?Inf)/,
+  },
 ]

@@ -44,7 +44,10 @@ export class Workload {
   /** Inserts every value of every type, and nulls. */
   allValues(firstId: number): string {
     const length = 1 + Math.max(...this.#types.map(([, values]) => values.length))
-    const rows = Array.from({ length }, (_, row) => [firstId + row, ...this.#types.map(([, values]) => (values[row] === undefined ? 'null' : literal(values[row])))])
+    const rows = Array.from({ length }, (_, row) => [
+      firstId + row,
+      ...this.#types.map(([, values]) => (values[row] === undefined ? 'null' : literal(values[row]))),
+    ])
     return `insert into t_all values ${rows.map((row) => `(${row.join()})`).join()}`
   }
 
@@ -72,7 +75,8 @@ export class Workload {
       return `${alter} rename to ${next}; alter table ${name.split('.')[0]}.${next} set schema ${schema}`
     }
     return {
-      'create a table': () => this.#create(this.#random.pick(['t', 'k', 'p']), 20, this.#random.pick(['public', 'public', 'other'])),
+      'create a table': () =>
+        this.#create(this.#random.pick(['t', 'k', 'p']), 20, this.#random.pick(['public', 'public', 'other'])),
       'rename a table': () => move(this.#random.pick(['public', 'public', 'other'])),
       'rename a table and back': () => {
         const [schema, own] = name.split('.')
@@ -85,11 +89,15 @@ export class Workload {
       truncate: () => `truncate ${name}`,
       rewrite: () => `vacuum full ${name}`,
       'add a column': () => `${alter} add ${this.#addColumn(table)}`,
-      'add a column with a default': () => `${alter} add ${this.#addColumn(table)} default ${this.#value([...columns.values()].at(-1)!)}`,
+      'add a column with a default': () =>
+        `${alter} add ${this.#addColumn(table)} default ${this.#value([...columns.values()].at(-1)!)}`,
       'convert a column': () => `${alter} alter n type bigint using n + 1`,
       ...(column !== '' && {
         'drop a column': () => (columns.delete(column), `${alter} drop ${column}`),
-        'rename a column': () => (columns.delete(column), `${alter} rename ${column} to ${this.#addColumn(table, type).split(' ')[0]}`),
+        'rename a column': () => (
+          columns.delete(column),
+          `${alter} rename ${column} to ${this.#addColumn(table, type).split(' ')[0]}`
+        ),
       }),
     }
   }
@@ -104,14 +112,24 @@ export class Workload {
     const attach = (part: string, index: number) => `alter table ${name} attach partition ${part} ${bounds(index)}`
     return {
       'rename a partition': replace(used, fresh, () => `alter table ${old} rename to ${fresh}`),
-      'detach and attach a partition': () => `alter table ${name} detach partition ${old}; update ${old} set n = n + 1; ${attach(old, used)}`,
+      'detach and attach a partition': () =>
+        `alter table ${name} detach partition ${old}; update ${old} set n = n + 1; ${attach(old, used)}`,
       ...(used > 0 && {
         'detach a partition': replace(used, undefined, () => `alter table ${name} detach partition ${old}`),
         'drop a partition': replace(used, undefined, () => `drop table ${old}`),
       }),
       ...(free > 0 && {
-        'create a partition': replace(free, fresh, () => `create table other.${fresh} partition of ${name} ${bounds(free)}; ${fill()}`),
-        'attach a partition': replace(free, fresh, () => `create table other.${fresh} (like ${name} including all); ${fill()}; ${attach(`other.${fresh}`, free)}`),
+        'create a partition': replace(
+          free,
+          fresh,
+          () => `create table other.${fresh} partition of ${name} ${bounds(free)}; ${fill()}`,
+        ),
+        'attach a partition': replace(
+          free,
+          fresh,
+          () =>
+            `create table other.${fresh} (like ${name} including all); ${fill()}; ${attach(`other.${fresh}`, free)}`,
+        ),
       }),
     }
   }
@@ -126,7 +144,9 @@ export class Workload {
       `create table ${name} (id int ${kind === 'k' ? '' : 'primary key'}, n int, large text, ${columns.join()}) ${kind === 'p' ? 'partition by range (id)' : ''}`,
       `alter table ${name} alter large set storage external`,
       ...(kind !== 'p' && this.#random.below(3) === 0 ? [`alter table ${name} replica identity full`] : []),
-      ...parts.flatMap((part, index) => (part ? `create table other.${part} partition of ${name} ${bounds(index)}` : [])),
+      ...parts.flatMap((part, index) =>
+        part ? `create table other.${part} partition of ${name} ${bounds(index)}` : [],
+      ),
       this.#insert(table, this.#random.below(3) === 0 ? rows : 5),
       this.#insert(table, 5),
     ].join(';')
@@ -154,7 +174,12 @@ export class Workload {
 
   #insert(table: Table, count: number, part?: number): string {
     const first = this.#firstId(table, count, part)
-    const values = ['id', 0, count < 10 ? large : "'small'", ...Array.from(table.columns.values(), (type) => this.#value(type))]
+    const values = [
+      'id',
+      0,
+      count < 10 ? large : "'small'",
+      ...Array.from(table.columns.values(), (type) => this.#value(type)),
+    ]
     return `insert into ${table.name} (${['id, n, large', ...table.columns.keys()].join()}) select ${values.join()} from generate_series(${first}, ${first + count - 1}) id`
   }
 

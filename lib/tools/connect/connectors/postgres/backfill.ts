@@ -3,6 +3,7 @@
  * that began before its tables were published. It delivers rows only after the stream has reached that slot's LSN, so
  * that no change from before a table's last DDL can follow them.
  */
+import { delay } from '../../../../io/delay.ts'
 import type { PgClient } from '../pg.ts'
 import { classifyError, isDisconnected } from '../sql/error-kinds.ts'
 import { beginSnapshot, currentSnapshot, dotted, useFreshSnapshot } from './catalog.ts'
@@ -17,6 +18,7 @@ import { type Session, SnapshotReader } from './snapshot.ts'
 export const chunkRows = 5000
 /** The number of latest streamed transactions whose visibility is checked. Only one per backend can be invisible. */
 const maxRecent = 5000
+const visibilityMs = 5
 
 /** Events, or `pause` at a point where changes may be delivered. */
 type Output = readonly ChangeEvent[] | 'pause'
@@ -131,6 +133,7 @@ export class BackfillJob {
       await connection.query({ text: `commit; ${beginSnapshot}` })
       const now = await currentSnapshot(connection)
       for (const id of this.#recent) if (isVisible(id, now)) this.#recent.delete(id)
+      if (this.#recent.size > 0) await delay(this.#session.context.clock, visibilityMs)
       const hasMore = this.#recent.size > 0 || (yield* reader.read(table, chunkRows))
       yield 'pause'
       if (!hasMore) return

@@ -2,7 +2,7 @@
 import { BackfillJob, chunkRows } from './backfill.ts'
 import { dotted, quoted, readLogEnd } from './catalog.ts'
 import type { ChangeEvent, Origin } from './events.ts'
-import { missingRows, outdatedColumn, removedRows, repeatSnapshot } from './gaps.ts'
+import { duplicateRows, missingRows, outdatedColumn, removedRows, repeatSnapshot } from './gaps.ts'
 import type { KnownTable } from './ledger.ts'
 import { readMissing } from './missing-values.ts'
 import type { LogOffset } from './offsets.ts'
@@ -211,6 +211,12 @@ export class Follower {
     else if (change.kind === 'c' && known?.keys.length === 0) {
       const awaitsView = known.snapshot !== undefined && known.snapshot.view === undefined
       if (awaitsView || this.#origin.lsn < (known.insertsFrom ?? 0)) return
+      // With publish_via_partition_root, an insert does not name its partition, whose snapshot may contain it.
+      if (
+        known.isPartitioned &&
+        [...ledger.pending.values()].some(({ name, snapshot }) => name === known.name && snapshot?.view === undefined)
+      )
+        ledger.addGap(duplicateRows(known.name ?? '', `${dotted(known)} has no key, and was changed before a snapshot`))
     }
     if (route === undefined) return
     const isPending = known?.isPartitioned === true ? ledger.pending.size > 0 : known?.snapshot !== undefined

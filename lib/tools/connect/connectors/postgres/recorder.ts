@@ -55,7 +55,7 @@ export class Recorder {
         keys: this.capture.keysOf(table) ?? identity,
         isIncluded: (column) => this.capture.hasColumn(table, column),
         warn: (reason) => this.#warn(dotted(table), reason),
- losesNullArrays: texts.get('value.converter')?.endsWith('ProtobufConverter') === true,
+        losesNullArrays: texts.get('value.converter')?.endsWith('ProtobufConverter') === true,
       },
       this.#options,
     )

@@ -27,6 +27,7 @@ export class ReplicationStream {
   #serverEnd = 0
   #reportedEnd = 0
   #awaited = Infinity
+  #hasCheck = false
   /** All changes below this LSN are committed to Kafka. */
   stored = 0
 
@@ -54,6 +55,7 @@ export class ReplicationStream {
 
   /** Returns the messages received since the last call. Throws if the connection is lost. */
   next(): Promise<readonly StreamMessage[]> {
+    this.#hasCheck = false
     return this.#received.next()
   }
 
@@ -72,7 +74,8 @@ export class ReplicationStream {
 
   /** Sends a `check` message to the reader. */
   requestCheck(): void {
-    this.#received.add({ kind: 'check' }, 0)
+    if (!this.#hasCheck) this.#received.add({ kind: 'check' }, 0)
+    this.#hasCheck = true
   }
 
   close(): void {

@@ -50,8 +50,10 @@ export function unitsOfColumn(
 function onlyPlausibleUnit(size: number, kind: TimeKind): Unit | undefined {
   if (kind === 'time') return size > dayMs && size <= dayMs * 1000 ? 'microseconds' : undefined
   if (kind === 'date' && (size < 4_000_000 || size === 2 ** 31 || size === 2 ** 31 - 1)) return 'days'
-  // The date 9999-12-31 in milliseconds, which often means "forever", is also a day of 1978 in microseconds.
-  if (size >= 253_402_128_000_000 && size < 253_402_387_200_000) return undefined
+  if (size >= 9.2233720368e18 && size < 2 ** 63) return 'microseconds' // Debezium's infinite timestamps.
+  // The date 9999-12-31, which often means "forever", is also a day of 1978 in the next smaller unit.
+  if ([1, 1e3, 1e6].some((factor) => size >= 253_402_128_000 * factor && size < 253_402_387_200 * factor))
+    return undefined
   const units = ['seconds', 'milliseconds', 'microseconds', 'nanoseconds'] as const
   return units.find((_, index) => size >= 1e8 * 1000 ** index && size < 4.2e9 * 1000 ** index)
 }

@@ -24,7 +24,7 @@ const kinds = [
   [/^bool/, 'boolean'],
   [/^uuid$/, 'uuid'],
   [/^bit/, 'bits'],
-  [/^json/, 'json'],
+  [/^jsonb?\b/, 'json'],
   [/char|text|^enum|^set|^name$/, 'text'],
 ] as const
 
