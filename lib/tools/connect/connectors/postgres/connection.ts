@@ -8,9 +8,10 @@ import type { ValueOptions } from './values.ts'
 
 /**
  * Session options that make value formats independent of server settings, and turn row-level filtering into an error.
+ * JIT compilation would add seconds to each catalog query.
  */
 const session =
-  '-c standard_conforming_strings=on -c timezone=UTC -c datestyle=ISO -c intervalstyle=iso_8601 -c extra_float_digits=3 -c bytea_output=hex -c row_security=off'
+  '-c standard_conforming_strings=on -c timezone=UTC -c datestyle=ISO -c intervalstyle=iso_8601 -c extra_float_digits=3 -c bytea_output=hex -c row_security=off -c jit=off'
 const arrayOfText = 1009
 
 /** Opens a connection. The caller must close it. */
