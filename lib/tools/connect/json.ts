@@ -2,17 +2,13 @@
  * Parses and formats JSON without rounding. An integer that a number cannot hold becomes a bigint, and any other such
  * number becomes an ExactNumber.
  */
-import { randomUUID } from 'node:crypto'
 import { JsonNumber } from '../../schema/json.ts'
-
-/** The prefix of strings that stand for number literals. It is random, so that no data can contain it. */
-const mark = randomUUID()
-const marked = new RegExp(`"${mark}([^"]+)"`, 'g')
 
 /** A number that is kept as its JSON literal. */
 export class ExactNumber extends JsonNumber {
-  toJSON(): string {
-    return mark + this.text
+  /** Throws as a bigint does, because only `formatJson` can write the literal. */
+  toJSON(): never {
+    throw new TypeError('JSON.stringify cannot write an exact number.')
   }
 
   override toString(): string {
@@ -47,31 +43,35 @@ export function parseJson(text: string): unknown {
   const rounded: unknown = JSON.parse(text)
   if (!mayBeInexact.test(text)) return rounded
   const exact = text.replace(token, (part) =>
-    part[0] === '"' || (isInteger(part) ? Number.isSafeInteger(Number(part)) : fitsDouble(part))
-      ? part
-      : `"${mark}${part}"`,
+    part[0] === '"' || (isInteger(part) ? Number.isSafeInteger(Number(part)) : fitsDouble(part)) ? part : `"${part}"`,
   )
-  return exact.length === text.length ? rounded : unmark(JSON.parse(exact))
+  return exact.length === text.length ? rounded : withLiterals(rounded, JSON.parse(exact))
 }
 
-function unmark(value: unknown): unknown {
-  if (typeof value === 'string' && value.startsWith(mark)) {
-    const literal = value.slice(mark.length)
-    return isInteger(literal) ? BigInt(literal) : new ExactNumber(literal)
-  }
-  if (typeof value !== 'object' || value === null) return value
-  const members = value as Record<string, unknown>
-  for (const key of Object.keys(members)) members[key] = unmark(members[key])
+/** Replaces each number in `rounded` that is a string at the same place in `quoted`. */
+function withLiterals(rounded: unknown, quoted: unknown): unknown {
+  if (typeof rounded === 'number' && typeof quoted === 'string')
+    return isInteger(quoted) ? BigInt(quoted) : new ExactNumber(quoted)
+  if (typeof rounded !== 'object' || rounded === null) return rounded
+  const members = rounded as Record<string, unknown>
+  for (const key of Object.keys(members)) members[key] = withLiterals(members[key], (quoted as typeof members)[key])
   return members
 }
 
 /** Formats a JSON value that may contain bigints and ExactNumbers. */
 export function formatJson(value: unknown): string {
-  let text: string
   try {
-    text = JSON.stringify(value)
+    return JSON.stringify(value)
   } catch {
-    text = JSON.stringify(value, (_, member: unknown) => (typeof member === 'bigint' ? `${mark}${member}` : member))
+    return formatExactly(value)
   }
-  return value !== undefined && text.includes(mark) ? text.replace(marked, '$1') : text
+}
+
+function formatExactly(value: unknown): string {
+  if (typeof value === 'bigint' || value instanceof ExactNumber) return value.toString()
+  if (typeof value !== 'object' || value === null || value instanceof Date || Buffer.isBuffer(value))
+    return JSON.stringify(value ?? null)
+  if (Array.isArray(value)) return `[${value.map(formatExactly).join()}]`
+  const members = Object.entries(value).filter(([, member]) => member !== undefined)
+  return `{${members.map(([key, member]) => `${JSON.stringify(key)}:${formatExactly(member)}`).join()}}`
 }

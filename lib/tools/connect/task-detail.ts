@@ -22,7 +22,7 @@ export class TaskDetail {
 
   report(text: string): void {
     this.#report = text
-    if (this.#isRunning) this.#publish([text, ...this.#warnings.texts].filter((part) => part !== '').join('; '))
+    if (this.#isRunning) this.#publish([text, ...this.#warnings.messages].filter((part) => part !== '').join('; '))
   }
 
   warn(reason: string): void {

@@ -276,7 +276,7 @@ t.test('sends a single record as an array if the config asks for arrays', async 
   )
 })
 
-t.test('the search sink deletes an upserted document, also when the upsert must be retried', async (t) => {
+t.test('the search sink deletes an upserted document, even when the upsert must be retried', async (t) => {
   for (const throttled of [0, 1]) {
     // An update increments the document's version, and an external version must be greater than the stored one.
     let [version, exists] = [0, false]

@@ -130,7 +130,7 @@ const timestampConverter = defineForPart(
       if (type === 'string') return format.format(date)
       if (type === 'unix') return Math.floor(date.getTime() * factor)
       const day = Math.floor(date.getTime() / dayMs) * dayMs
-      // Without a schema, only a Date tells a sink the unit.
+      // Without a schema, only a Date preserves the unit.
       if (type === 'Time') return schema === undefined ? new Date(date.getTime() - day) : date.getTime() - day
       return type === 'Date' ? new Date(day) : date
     }

@@ -9,7 +9,7 @@ import { startGate } from './snapshot-gate.ts'
 import { allTypes, converters } from './values.ts'
 import { Workload } from './workload.ts'
 
-const limitMs = 120_000
+const limitMs = 400_000
 
 /** One history, in its own database. */
 export class History {

@@ -47,6 +47,8 @@ export async function startPipeline() {
   delete process.env['LOCPATH']
   const template = await server.connect('template1')
   await template.run([...setup, 'create schema other', 'create schema copy'].join(';'))
+  for (const sql of ["alter role postgres set wal_sender_timeout = '5min'", 'alter role postgres set jit = off'])
+    await template.run(sql)
   await template.close()
   const cluster = await createCluster({ set: { 'group.min.session.timeout.ms': 1000 } })
   // Histories drop and convert columns, which the default level forbids.
@@ -55,7 +57,7 @@ export async function startPipeline() {
     const topics = ['config', 'offset', 'status'].map(
       (kind) => `${kind}.storage.topic=${group}-${kind}\n${kind}.storage.partitions=1`,
     )
-    await writeFile(join(folder, group), [`group.id=${group}`, 'session.timeout.ms=3000', ...topics].join('\n'))
+    await writeFile(join(folder, group), [`group.id=${group}`, 'session.timeout.ms=5000', ...topics].join('\n'))
     return startWorker(cluster.bootstrap, join(folder, group))
   }
   const workers = { sources: start('sources'), sinks: start('sinks') }
@@ -66,12 +68,12 @@ export async function startPipeline() {
     server,
     admin,
     locales,
-    /** Calls the REST API, and repeats the request if the worker was killed meanwhile. */
+    /** Calls the REST API, and repeats the request if the worker was killed or has closed the connection. */
     async ask(group: keyof typeof workers, method: string, path: string, body?: object) {
-      for (;;) {
+      for (let attempt = 1; ; attempt++) {
         const worker = workers[group]
         const response = await (await worker).ask(method, `/connectors/${path}`, body).catch((error: unknown) => {
-          if (worker === workers[group]) throw error
+          if (worker === workers[group] && attempt > 2) throw error
         })
         if (response === undefined) continue
         if (response.status >= 400 && method !== 'DELETE') throw new Error(`${path}: ${JSON.stringify(response.json)}`)

@@ -20,6 +20,8 @@ interface StreamedTable {
   readonly until: number
 }
 
+const maxCheckPauseMs = 10_000
+
 /** Follows one replication stream. The caller must close it. */
 export class Follower {
   readonly #session: Session
@@ -52,9 +54,16 @@ export class Follower {
   async *follow(applyRequests: () => void): AsyncGenerator<Step> {
     const { ledger, surveyor } = this.#session
     const publications = surveyor.survey.plan.names.toSorted().join()
+    const { clock } = this.#session.context
+    let earliestCheck = -Infinity
     let streamed = 0
     for (;;) {
-      if (this.#isCheckDue) yield* this.#check(applyRequests)
+      if (this.#isCheckDue && clock.monotonic() >= earliestCheck) {
+        const begun = clock.monotonic()
+        yield* this.#check(applyRequests)
+        // Checks of a large catalog or a slow server must leave most of the time for changes.
+        earliestCheck = clock.monotonic() + Math.min(maxCheckPauseMs, 3 * (clock.monotonic() - begun))
+      }
       if (surveyor.survey.plan.names.toSorted().join() !== publications) return
       if (this.#events.length > 0 || this.#hasIdled || ledger.hasMarks) yield this.#step()
       this.#job?.reach(this.#isOpen ? this.#origin.lsn : this.#lsn)
@@ -236,7 +245,13 @@ export class Follower {
     if (row.kind === 'c' || hasLeft) this.#gone.delete(after)
     else if (this.#gone.has(after)) return
     if (missing === undefined) return recorder.add(this.#events, events, row, origin)
-    const values = await readMissing(client, relation.id, missing, origin.txId, context.clock)
+    const values = await readMissing(
+      client,
+      ledger.tables.get(relation.id) ?? relation,
+      missing,
+      origin.txId,
+      context.clock,
+    )
     if (values?.length === 0)
       for (const column of missing.columns)
         ledger.addGap(

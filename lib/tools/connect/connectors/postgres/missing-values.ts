@@ -1,5 +1,5 @@
 /** Queries a table for the values that a change event omits, such as unchanged TOAST values. */
-import { currentSnapshot, quote, readJson } from './catalog.ts'
+import { currentSnapshot, literal, quote, quoted, readTables, type Table } from './catalog.ts'
 import type { Clock } from '../../../../common/deps.ts'
 import { delay } from '../../../../io/delay.ts'
 import type { PgClient } from '../pg.ts'
@@ -16,24 +16,26 @@ const waitMs = 2
  */
 export async function readMissing(
   client: PgClient,
-  tableId: number,
+  table: Pick<Table, 'id' | 'schema' | 'table'>,
   { columns, condition, values }: MissingValues,
   transaction: number,
   clock: Clock,
 ): Promise<readonly Cell[] | undefined> {
-  await awaitVisible(client, transaction, clock)
-  const name = "case relkind when 'r' then 'only ' else '' end || oid::regclass as name"
-  const [table] = await readJson<{ readonly name: string }>(
-    client,
-    `select ${name} from pg_class where oid = ${tableId}`,
-  )
-  if (table === undefined) return []
-  try {
-    const text = `select ${columns.map(quote).join()} from ${table.name} where ${condition}`
-    return (await client.query({ text, values, rowMode: 'array' })).rows[0] as readonly Cell[] | undefined
-  } catch (error) {
-    if (classifyError(error) === 'pause') throw error
-    return []
+  let name = quoted(table)
+  for (;;) {
+    const text = `select pg_current_snapshot(), r.tableoid, ${columns.map(quote).join()} from (select) once
+      left join ${name} r on ${condition} where ${literal(name)}::regclass = ${table.id}::oid`
+    const result = await client.query({ text, values, rowMode: 'array' }).catch((error: unknown) => {
+      if (classifyError(error) === 'pause') throw error
+    })
+    const [snapshot, isThere, ...cells] = (result?.rows[0] ?? []) as readonly Cell[]
+    if (typeof snapshot === 'string' && isVisible(transaction, snapshot)) return isThere === null ? undefined : cells
+    await awaitVisible(client, transaction, clock)
+    if (snapshot !== undefined) continue
+    // The name no longer refers to the table, or its columns have changed.
+    const [current] = await readTables(client, table.id)
+    if (current === undefined || quoted(current) === name) return []
+    name = quoted(current)
   }
 }
 

@@ -54,9 +54,9 @@ export class CaptureStatus {
   }
 
   /** Replaces the warnings that follow from the current catalog. */
-  setCatalogWarnings(texts: readonly string[]): void {
-    for (const text of texts) if (!this.#catalog.has(text)) this.log(text)
-    this.#catalog = new Set(texts)
+  setCatalogWarnings(messages: readonly string[]): void {
+    for (const text of messages) if (!this.#catalog.has(text)) this.log(text)
+    this.#catalog = new Set(messages)
     this.report()
   }
 
@@ -75,7 +75,7 @@ export class CaptureStatus {
       ...this.#progress(),
       ...[...this.#catalog].slice(0, maxCatalogWarnings),
       ...(omitted > 0 ? [`${omitted} more warnings are in the log`] : []),
-      ...this.#warnings.texts,
+      ...this.#warnings.messages,
       ...(warnings.length > 0 ? [...warnings, advice] : []),
     ].join('; ')
     if (text !== this.#last) report((this.#last = text))

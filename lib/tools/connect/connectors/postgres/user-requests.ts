@@ -2,7 +2,6 @@
  * Requests from the REST API to the task. Each is stored as a source offset, so it reaches the task on any worker and
  * survives restarts. The task deletes it in the transaction that stores its effect.
  */
-import { randomUUID } from 'node:crypto'
 import { nearest } from '../../../../common/nearest.ts'
 import { ConfigError, type SourcePosition, type SourceRequest } from '../../types.ts'
 import { dotted } from './catalog.ts'
@@ -28,22 +27,23 @@ export function encodeRequest(
       throw new ConfigError(`The connector does not capture a table "${unknown}". ${advice}`)
     }
   }
-  return { partition: { server, request: randomUUID() }, offset: { request: JSON.stringify(request) } }
+  return { partition: { server, request: JSON.stringify(request) }, offset: { isPending: true } }
 }
 
 /** Returns a function that applies the stored requests that it has not seen yet. */
 export function requestApplier(server: string, ledger: Ledger): (stored: readonly SourcePosition[]) => void {
-  let applied: readonly string[] = []
+  // A request stays visible until its deletion is committed. If it is stored again, its offset is another object.
+  const applied = new WeakSet<object>()
   return (stored) => {
     const requests = stored.filter(({ partition }) => partition['server'] === server && 'request' in partition)
     for (const { partition, offset } of requests) {
-      if (applied.includes(String(partition['request']))) continue
+      if (applied.has(offset)) continue
+      applied.add(offset)
       ledger.mark(partition, null)
-      const request = JSON.parse(String(offset['request'])) as SourceRequest
+      const request = JSON.parse(String(partition['request'])) as SourceRequest
       if (request.kind === 'dismiss') ledger.removeGaps()
       else repeatTables(ledger, request.tables)
     }
-    applied = requests.map(({ partition }) => String(partition['request']))
   }
 }
 
