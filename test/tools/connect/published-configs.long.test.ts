@@ -78,7 +78,7 @@ async function add({ name, config, unknown = [] }: PublishedConfig): Promise<voi
     const lines = worker.child
       .stderr()
       .split('\n')
-      .filter((line) => line.includes('unknown config keys') && line.includes(`"${name}"`))
+      .filter((line) => line.includes('have no effect') && line.includes(`"${name}"`))
     return (unknown.length === 0 || lines.length > 0) && lines
   })
   // A restarted task repeats its warning.
@@ -105,7 +105,7 @@ async function hasRows(url: string, sql: string, rows: readonly object[]): Promi
   })
 }
 
-const page = await readFile('docs/connect.md', 'utf8')
+const page = (await readFile('docs/connect.md', 'utf8')) + (await readFile('docs/change-data-capture.md', 'utf8'))
 /** The example configs in docs/connect.md, keyed by connector name. */
 const examples = new Map(
   Array.from(page.matchAll(/^```json\n([^]*?)^```/gm), ([, text = '']) => JSON.parse(text) as PublishedConfig).map(

@@ -1,6 +1,6 @@
 /**
- * Maps PostgreSQL types to Connect schemas and parses their values. docs/connect.md lists the differences from
- * Debezium.
+ * Maps PostgreSQL types to Connect schemas and parses their values. docs/change-data-capture.md lists the
+ * differences from Debezium.
  */
 import { dateOf, dayMs, decimalName, logicalTypes } from '../../schema-json.ts'
 import type { Data, Schema } from '../../types.ts'
