@@ -127,7 +127,7 @@ situation('takes a snapshot of tables that are added to the config later', 'late
   await run('insert into early values (1)', 'insert into late values (2)')
   const task = new SourceTask(server)
   await task.start({ ...config, 'table.include.list': 'public.early' })
-  await task.has(1)
+  await task.snapshotsEnded()
   await task.stop()
   await run('insert into early values (3)')
   const next = new SourceTask(server)
@@ -154,8 +154,7 @@ situation(
         'create table next (id int primary key, note text)',
         "insert into next values (1, 'new')",
         'alter table swapped rename to previous',
-        'alter table next rename to swapped',
-        "insert into swapped values (2, 'new')",
+        "alter table next rename to swapped; insert into swapped values (2, 'new')",
       )
       await task.until('the snapshot of the new table', () => rowsOf(task).includes('r 2'), 60_000)
       await run("insert into swapped values (3, 'later')")

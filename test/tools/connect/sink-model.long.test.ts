@@ -45,12 +45,16 @@ const bugs: Readonly<Record<string, Edit>> = {
     find: 'if (error !== undefined) this.#waiting.push',
     replace: 'if (error === null) this.#waiting.push',
   },
-  'changes to one row are replaced instead of merged': {
-    file: `${sql}/apply.ts`,
-    find: 'earlier === undefined ? row : mergeRows(earlier, row)',
-    replace: 'row',
+  'a change replaces an earlier change of other columns': {
+    file: `${sql}/batching.ts`,
+    find: 'mayReplace && step.row === undefined',
+    replace: 'mayReplace',
   },
-  'a deleted row is written anyway': { file: `${sql}/apply.ts`, find: 'work.rows.delete(id)', replace: '' },
+  'a deleted row is written anyway': {
+    file: `${sql}/batching.ts`,
+    find: 'all.map(({ key }) => key)',
+    replace: '[]',
+  },
   'only nullable columns release their unique values': {
     file: `${sql}/table.ts`,
     find: 'column.isNullable ? null : unusedValue(column.type, number)',
@@ -66,10 +70,10 @@ const bugs: Readonly<Record<string, Edit>> = {
     find: 'schema === undefined && isBase64(data)',
     replace: 'false',
   },
-  '9999-12-31 in milliseconds is read as microseconds': {
-    file: `${sql}/times.ts`,
-    find: 'size < 1e13 || isForever',
-    replace: 'size < 1e13',
+  'the configured time unit is ignored': {
+    file: `${sql}/time-units.ts`,
+    find: "units.get('')",
+    replace: 'undefined',
   },
   'fractions are rounded': { file: `${sql}/values.ts`, find: 'if (whole === undefined &&', replace: 'if (false &&' },
   'an upsert overwrites the row that has the unique value': {
