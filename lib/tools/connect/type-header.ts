@@ -121,9 +121,11 @@ function partTyper(hint: Hint | undefined): (part: Part) => Part {
 /** Returns a function that adds the types of a header to a key and a value. It throws if the header is malformed. */
 export function typeReader(): (header: Buffer, key: Part, value: Part) => readonly [key: Part, value: Part] {
   const cache = new BoundedCache<string, Record<'key' | 'value', (part: Part) => Part>>(maxCachedBytes)
+  let previous = ''
+  let typers: ReturnType<typeof cache.get>
   return (header, key, value) => {
     const text = header.toString()
-    let typers = cache.get(text)
+    if (text !== previous) typers = cache.get((previous = text))
     if (typers === undefined) {
       const hints = JSON.parse(text) as { readonly key?: Hint; readonly value?: Hint }
       cache.set(text, (typers = { key: partTyper(hints.key), value: partTyper(hints.value) }), text.length)

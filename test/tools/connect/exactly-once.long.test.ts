@@ -36,6 +36,7 @@ const task = {
   state: new ConnectState(shared, names, { changed: nothing, restart: nothing }, silentLogger),
   workerGroup: 'w',
   connect,
+  warn: () => undefined,
   report: nothing,
   started: nothing,
 }

@@ -198,7 +198,7 @@ class SqlSink implements Sink {
         if (change === undefined) continue
         const table = this.#tableOf(database, record.topic, [...change.key.keys()])
         table.need(change.row ?? change.key)
-        changes.push({ record, table, ...change })
+        changes.push({ record, table, key: change.key, row: change.row })
       } catch (error) {
         await reject(record, error as Error)
       }

@@ -93,6 +93,8 @@ export class TableEvents {
   readonly unsentKeys: string | undefined
   readonly #keySchema: Schema
   readonly #valueSchema: Schema
+  /** The `source` field of the previous event, which the rows of one transaction share. */
+  #last: { readonly origin: Origin; readonly source: RowData } | undefined
 
   constructor(eventTable: EventTable, options: ValueOptions) {
     const { prefix, database, schema, table, columns, keys, isIncluded } = eventTable
@@ -209,7 +211,8 @@ export class TableEvents {
     origin: Origin,
     now: number,
   ): ChangeEvent {
-    const source = { ...this.#source, ...origin }
+    if (this.#last?.origin !== origin) this.#last = { origin, source: { ...this.#source, ...origin } }
+    const { source } = this.#last
     const data = { before: before ?? null, after: after ?? null, source, op, ts_ms: now }
     return { topic: this.#topic, key, value: { data, schema: this.#valueSchema } }
   }

@@ -47,6 +47,8 @@ export function msOf(text: string): number | bigint {
   return typeof micros === 'number' ? Math.floor(micros / 1000) : (micros - (micros < 0n ? 999n : 0n)) / 1000n
 }
 
+const two = (part: number): string => String(Math.floor(part)).padStart(2, '0')
+
 /** Formats days since the Unix epoch as a date. */
 export function dateText(days: number): string {
   const [date, era] = dateParts(days)
@@ -55,7 +57,6 @@ export function dateText(days: number): string {
 
 /** Formats microseconds since midnight as a time. */
 export function timeText(micros: number): string {
-  const two = (part: number): string => String(Math.floor(part)).padStart(2, '0')
   const fraction = String(micros % 1_000_000).padStart(6, '0')
   return `${two(micros / 3_600_000_000)}:${two((micros / 60_000_000) % 60)}:${two((micros / 1_000_000) % 60)}.${fraction}`
 }
@@ -80,10 +81,13 @@ function civilDays(year: number, month: number, day: number): number {
 }
 
 function dateParts(days: number): readonly [date: string, era: string] {
-  const infinite = Object.entries(infiniteDays).find(([, value]) => value === days)
-  if (infinite !== undefined) return [infinite[0], '']
+  if (days === infiniteDays['infinity'] || days === infiniteDays['-infinity'])
+    return [days > 0 ? 'infinity' : '-infinity', '']
   const cycles = Math.floor(days / daysOf400Years)
-  const date = new Date((days - cycles * daysOf400Years) * dayMs).toISOString()
-  const year = Number(date.slice(0, 4)) + cycles * 400
-  return [`${String(year > 0 ? year : 1 - year).padStart(4, '0')}${date.slice(4, 10)}`, year > 0 ? '' : ' BC']
+  const date = new Date((days - cycles * daysOf400Years) * dayMs)
+  const year = date.getUTCFullYear() + cycles * 400
+  return [
+    `${String(year > 0 ? year : 1 - year).padStart(4, '0')}-${two(date.getUTCMonth() + 1)}-${two(date.getUTCDate())}`,
+    year > 0 ? '' : ' BC',
+  ]
 }

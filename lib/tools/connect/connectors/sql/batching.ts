@@ -63,7 +63,7 @@ export function* statementsOf(steps: readonly Step[], mode: InsertMode): Generat
     if (model.row === undefined) yield* model.table.deletions(all.map(({ key }) => key))
     else
       yield* model.table.writes(
-        all.flatMap(({ row }) => row ?? []),
+        all.map(({ row }) => row as Row),
         mode,
       )
   }

@@ -32,7 +32,7 @@ export function toChange(
   if (state.data === null) return { key, row: undefined }
   const chosen = config['fields.whitelist']
   const others = (chosen.length === 0 ? Object.keys(fieldsOf(state)) : chosen).filter((name) => !key.has(name))
-  return { key, row: new Map([...key, ...cellsOf(state, others)]) }
+  return { key, row: cellsOf(state, others, key) }
 }
 
 /** Returns the record's value, or the `after` field if the value is a Debezium change event. */
@@ -68,11 +68,12 @@ function keyOf(record: SinkRecord, state: Part, mode: string, names: readonly st
   }
 }
 
-/** Returns the named fields, or all fields by default. Throws if a field is missing. */
-function cellsOf(part: Part, names?: readonly string[]): Cells {
+/** Returns the named fields, or all fields by default, after the cells of `first`. Throws if a field is missing. */
+function cellsOf(part: Part, names?: readonly string[], first?: Cells): Cells {
   const fields = fieldsOf(part)
   const schemas = fieldSchemas(part.schema)
   const cells = new Map<string, Part>()
+  first?.forEach((cell, name) => cells.set(name, cell))
   for (const name of names ?? Object.keys(fields)) {
     const data: Data | undefined = fields[name]
     if (data === undefined) throw new TypeError(`The record has no field ${name}.`)

@@ -61,7 +61,7 @@ const typesBySchema: Readonly<Record<string, ScalarType>> = {
 
 /** Chooses the column type for a value. Returns undefined for a null without a schema, whose type is unknown. */
 export function columnType(data: Data, schema: Schema | undefined): ColumnType | undefined {
-  const declared = timeKind(schema) ?? typesBySchema[schema?.name ?? ''] ?? typesBySchema[schema?.type ?? '']
+  const declared = schema && (timeKind(schema) ?? typesBySchema[schema.name ?? ''] ?? typesBySchema[schema.type])
   if (declared === 'decimal' && Number(schema?.parameters?.['connect.decimal.precision']) <= 15) return 'shortDecimal'
   if (declared !== undefined) return declared
   if (schema?.type === 'array') {

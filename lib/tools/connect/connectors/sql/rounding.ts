@@ -14,6 +14,7 @@ export function roundingTest(kind: DatabaseKind, type: string): ((value: string)
   const scale = /^(?:numeric|decimal)\(\d+,(-?\d+)\)/.exec(type)?.[1]
   if (scale !== undefined)
     return (value) => {
+      if (value.length - value.indexOf('.') - 1 <= Number(scale) && !/e/i.test(value)) return false
       const { digits = '', exponent = 0 } = significand(value) ?? {}
       return digits !== '' && -exponent > Number(scale)
     }

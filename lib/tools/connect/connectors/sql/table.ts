@@ -217,8 +217,9 @@ export class Table {
       const count = 2 ** Math.floor(Math.log2(Math.min(limit, this.#rowsThatFit(rows, start))))
       const values: SqlValue[] = []
       const tuples = rows.slice(start, (start += count)).map((row) => {
-        const key = this.#keyOf(row)
         const own = names.map((name) => this.#bind(values, name, row.get(name) ?? null))
+        if (kept.length === 0) return `(${own.join()})`
+        const key = this.#keyOf(row)
         return `(${[...own, ...kept.map((name) => this.#keptValue(name, key, values))].join()})`
       })
       yield {
