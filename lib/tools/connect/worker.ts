@@ -234,6 +234,7 @@ export class Worker {
 async function runTask(checked: CheckedConfig, setup: TaskSetup, signal: AbortSignal): Promise<void> {
   const { connector, problems, unknown } = checked
   if (connector === undefined || problems.size > 0) throw new ConfigError([...problems.values()].join('\n'))
+  if (unknown.length > 0) setup.logger.warn({ keys: unknown }, 'the connector ignores these unknown config keys')
   for (const text of unknownKeyWarnings(unknown)) setup.warn(text)
   if (connector.kind === 'source') await runSource(connector, setup, signal)
   else await runSink(connector, setup, signal)

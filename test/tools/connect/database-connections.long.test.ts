@@ -141,6 +141,7 @@ function openSink(
   return sqlSink.open({
     ...{ name: 'test', task: 0, texts, logger: silentLogger, clock: systemClock },
     config: settingValues(sqlSink.settings, texts),
+    warn() {},
     report: () => undefined,
     done: () => undefined,
     reject: (_, reason) => Promise.reject(reason),
@@ -281,10 +282,12 @@ for (const [name, server, options] of [
     const after: Clock['after'] = (_, callback) => (timers.add(callback), { cancel: () => timers.delete(callback) })
     const expire = (): void => timers.forEach((callback) => callback())
     const clock: Clock = { ...systemClock, after }
-    const sinks = await Promise.all(Array.from({ length: 3 }, () => openSink(server.url, {}, { clock })))
+    const sinks = await Promise.all(
+      Array.from({ length: 3 }, () => openSink(server.url, { 'time.units': 'milliseconds' }, { clock })),
+    )
     expire()
     await until('tasks without records have closed their connections', isAlone)
-    // The second timestamp is ambiguous. The sink reads it as milliseconds only if it remembers the unit of the first.
+    // The second timestamp is ambiguous, so the configured unit must also apply to the new connection.
     for (const at of [1_800_000_000_000, 1_000_000_000]) {
       await write(sinks[0] as Sink, 'quiet', [{ at }])
       t.equal(await isAlone(), false)
@@ -328,7 +331,7 @@ async function strictSink(config: Readonly<Record<string, string>>): Promise<Sin
   return sqlSink.open({
     ...{ name: 'strict', task: 0, texts, logger: silentLogger, clock: systemClock },
     config: settingValues(sqlSink.settings, texts),
-    ...{ report: () => undefined, done: () => undefined, reject: (_, error) => Promise.reject(error) },
+    ...{ warn() {}, report: () => undefined, done: () => undefined, reject: (_, error) => Promise.reject(error) },
   })
 }
 

@@ -78,7 +78,7 @@ async function add({ name, config, unknown = [] }: PublishedConfig): Promise<voi
     const lines = worker.child
       .stderr()
       .split('\n')
-      .filter((line) => line.includes('have no effect') && line.includes(`"${name}"`))
+      .filter((line) => line.includes('unknown config keys') && line.includes(`"${name}"`))
     return (unknown.length === 0 || lines.length > 0) && lines
   })
   // A restarted task repeats its warning.

@@ -11,7 +11,7 @@ import type { ValueOptions } from './values.ts'
  * JIT compilation would add seconds to each catalog query.
  */
 const session =
-  '-c standard_conforming_strings=on -c timezone=UTC -c datestyle=ISO -c intervalstyle=iso_8601 -c extra_float_digits=3 -c bytea_output=hex -c row_security=off -c jit=off'
+  '-c standard_conforming_strings=on -c timezone=UTC -c datestyle=ISO -c intervalstyle=iso_8601 -c extra_float_digits=3 -c bytea_output=hex -c row_security=off -c jit=off -c statement_timeout=0'
 const arrayOfText = 1009
 
 /** Opens a connection. The caller must close it. */
