@@ -29,6 +29,7 @@ async function valuesOf(bytes: Buffer | string, settings: Partial<Context['confi
     texts: new Map(),
     logger: silentLogger,
     clock: systemClock,
+    warn() {},
     report: (detail) => {
       if (!/ yet\b/.test(detail)) return
       waiting = detail.replaceAll(file, 'FILE')
@@ -134,7 +135,7 @@ const openCsvSink = (file: string) =>
   fileSink.open({
     ...{ name: 'file', task: 0, texts: new Map(), logger: silentLogger, clock: systemClock },
     config: { file, format: 'csv', 'csv.delimiter': ',' },
-    ...{ report: () => undefined, done: () => undefined, reject: (_, error) => Promise.reject(error) },
+    ...{ warn() {}, report: () => undefined, done: () => undefined, reject: (_, error) => Promise.reject(error) },
   })
 
 t.test('the sink appends whole lines, and requests a retry when the disk is full', async (t) => {

@@ -205,7 +205,7 @@ export class Follower {
     const { ledger, capture } = this.#session
     const { snapshot } = table
     const cause = `${dotted(table)} was changed under another name`
-    if (kind !== 'c' && (snapshot?.reason !== 'added' || snapshot.rows > 0)) ledger.addGap(removedRows(name, cause))
+    if (kind !== 'c') ledger.addGap(removedRows(name, cause))
     if (snapshot?.rows === 0 && snapshot.view === undefined) return
     if (!table.isPartitioned && capture.hasSnapshot(table)) repeatSnapshot(ledger, table, cause)
     else ledger.addGap(missingRows(name, cause))

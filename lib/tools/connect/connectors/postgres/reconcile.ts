@@ -172,6 +172,9 @@ class Reconciliation {
       if (snapshot !== undefined || this.#capture.hasSnapshot(next)) return repeatSnapshot(ledger, next, cause)
       ledger.addGap(missingRows(name, cause))
     }
+    // The insert-only publication does not send truncations.
+    if (old.coverage === 'inserts' && old.file !== next.file)
+      ledger.addGap(removedRows(name, `${dotted(next)} was truncated or rewritten`))
     const hasOtherKey = keyText(old) !== keyText(next)
     if (hasOtherKey && next.keys.length > 0) ledger.addGap(removedRows(name, `the key of ${dotted(next)} has changed`))
     const columns = changedColumns(old, next)
