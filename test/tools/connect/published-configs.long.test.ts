@@ -105,7 +105,7 @@ async function hasRows(url: string, sql: string, rows: readonly object[]): Promi
   })
 }
 
-const page = await readFile('docs/connect.md', 'utf8')
+const page = (await readFile('docs/connect.md', 'utf8')) + (await readFile('docs/change-data-capture.md', 'utf8'))
 /** The example configs in docs/connect.md, keyed by connector name. */
 const examples = new Map(
   Array.from(page.matchAll(/^```json\n([^]*?)^```/gm), ([, text = '']) => JSON.parse(text) as PublishedConfig).map(

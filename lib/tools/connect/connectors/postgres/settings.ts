@@ -2,7 +2,7 @@
 import { fixed, setting } from '../../types.ts'
 import { tlsFactories, tlsModes } from '../sql/tls.ts'
 
-/** The setting definitions. See docs/connect.md. */
+/** The setting definitions. See docs/change-data-capture.md. */
 export const postgresSettings = {
   'database.hostname': setting('string', undefined, 'The host name of the PostgreSQL server.'),
   'database.port': setting('int', '5432', 'The port of the PostgreSQL server.', { importance: 'high' }),
@@ -83,6 +83,11 @@ export const postgresSettings = {
     'list',
     '',
     'The tables with a custom snapshot query, which is set in snapshot.select.statement.overrides.SCHEMA.TABLE.',
+  ),
+  'status.update.interval.ms': setting(
+    'string',
+    '10000',
+    'The interval, at most 10000, for updating the status and checking for new tables.',
   ),
   'message.key.columns': setting('string', null, 'Custom key columns, as SCHEMA.TABLE:COLUMN,COLUMN;…'),
   'skipped.operations': setting('list', 't', 'The operations that produce no event: c, u, d, t or none.', {

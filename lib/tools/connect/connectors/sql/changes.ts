@@ -17,14 +17,22 @@ export interface Change {
 const coordinates = ['__connect_topic', '__connect_partition', '__connect_offset']
 
 /** Converts a record. Returns undefined if it changes nothing, and throws if it cannot be mapped to a row. */
-export function toChange(record: SinkRecord, config: ConfigValues<typeof sqlSettings>): Change | undefined {
+export function toChange(
+  record: SinkRecord,
+  config: ConfigValues<typeof sqlSettings>,
+  warn: (text: string) => void,
+): Change | undefined {
+  const { data } = record.value
+  if (isFields(data) && data['op'] === 't' && 'source' in data && data['after'] === null)
+    return void warn(`the source of ${record.topic} was truncated, but the sink keeps its rows`)
   const state = newState(record.value)
-  if (state.data === null && !config['delete.enabled']) return undefined
+  if (state.data === null && !config['delete.enabled'])
+    return void warn(`deletes in ${record.topic} are ignored, because delete.enabled is false`)
   const key = keyOf(record, state, config['pk.mode'], config['pk.fields'])
   if (state.data === null) return { key, row: undefined }
   const chosen = config['fields.whitelist']
   const others = (chosen.length === 0 ? Object.keys(fieldsOf(state)) : chosen).filter((name) => !key.has(name))
-  return { key, row: new Map([...key, ...cellsOf(state, others)]) }
+  return { key, row: cellsOf(state, others, key) }
 }
 
 /** Returns the record's value, or the `after` field if the value is a Debezium change event. */
@@ -60,11 +68,12 @@ function keyOf(record: SinkRecord, state: Part, mode: string, names: readonly st
   }
 }
 
-/** Returns the named fields, or all fields by default. Throws if a field is missing. */
-function cellsOf(part: Part, names?: readonly string[]): Cells {
+/** Returns the named fields, or all fields by default, after the cells of `first`. Throws if a field is missing. */
+function cellsOf(part: Part, names?: readonly string[], first?: Cells): Cells {
   const fields = fieldsOf(part)
   const schemas = fieldSchemas(part.schema)
   const cells = new Map<string, Part>()
+  first?.forEach((cell, name) => cells.set(name, cell))
   for (const name of names ?? Object.keys(fields)) {
     const data: Data | undefined = fields[name]
     if (data === undefined) throw new TypeError(`The record has no field ${name}.`)
