@@ -93,12 +93,7 @@ type PeerHandler = (payload: Payload) => Promise<Payload>
 export function behindGate(lease: LeaseWatch, handle: PeerHandler): PeerHandler {
   return (payload) => {
     if (!lease.holdsRequests) return handle(payload)
-    // The connection reuses the memory of the payload.
-    const copy = {
-      header: Buffer.from(payload.header),
-      attachments: payload.attachments.map((part) => Buffer.from(part)),
-    }
-    return new Promise<void>((resolve) => lease.hold(resolve)).then(() => handle(copy))
+    return new Promise<void>((resolve) => lease.hold(resolve)).then(() => handle(payload))
   }
 }
 
