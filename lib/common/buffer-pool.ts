@@ -6,7 +6,7 @@
  * that passed it must `retain` it. Every reference has one owner, which must `release` it, or `forfeit` the buffer if
  * it cannot know when the last use ends. All functions accept other buffers too, and ignore them.
  */
-import { assert } from './assert.ts'
+import { assert, AssertionError } from './assert.ts'
 import { smallestPooledBytes } from './sizes.ts'
 
 /** Larger buffers are not pooled. */
@@ -75,7 +75,7 @@ export function takeBuffer(bytes: number): Buffer {
   const step = 1 << (29 - Math.clz32(bytes))
   const size = Math.ceil(bytes / step) * step
   const block = takeFree(size) ?? newBlock(size)
-  assert(block.references === 0, 'a free buffer has no references')
+  if (block.references !== 0) throw new AssertionError('a free buffer has no references')
   block.references = 1
   block.onReturn = observeLoan?.(bytes)
   return viewOf(block.memory, 0, bytes)
@@ -101,7 +101,7 @@ function newBlock(size: number): Block {
 export function retain(bytes: Uint8Array): void {
   const block = blocks.get(bytes.buffer)
   if (block === undefined) return
-  assert(block.references > 0, 'a released buffer must not be retained')
+  if (block.references <= 0) throw new AssertionError('a released buffer must not be retained')
   block.references++
 }
 
@@ -109,7 +109,7 @@ export function retain(bytes: Uint8Array): void {
 export function release(bytes: Uint8Array): void {
   const block = blocks.get(bytes.buffer)
   if (block === undefined) return
-  assert(block.references > 0, 'a buffer must not be released more often than it was retained')
+  if (block.references <= 0) throw new AssertionError('a buffer must not be released more often than it was retained')
   if (--block.references > 0) return
   endLoan(block)
   const { memory, weak } = block

@@ -25,13 +25,13 @@ export function watchBlockingCalls(given: CallWatch | undefined): void {
 }
 
 /** Runs a call that blocks the event loop for as long as the disk does not respond. Calls must not be nested. */
-export function blockingCall<T>(call: () => T): T {
-  if (watch === undefined) return call()
+export function blockingCall<Args extends unknown[], T>(call: (...args: Args) => T, ...args: Args): T {
+  if (watch === undefined) return call(...args)
   const { state, onResumed } = watch
   callNumber = (callNumber % maxCallNumber) + 1
   Atomics.store(state, 0, callNumber)
   try {
-    return call()
+    return call(...args)
   } finally {
     if (Atomics.compareExchange(state, 0, callNumber, callStates.idle) !== callNumber) {
       Atomics.wait(state, 0, callStates.lending)

@@ -88,7 +88,8 @@ export class LeaseWatch implements BrokerSession {
 
   /** Whether new requests must wait, because a leader on this broker has neither a lease nor a confirmation. */
   get holdsRequests(): boolean {
-    return this.authority === 'doubtful' && this.#deps.clock.monotonic() >= this.#followedUntil
+    const now = this.#deps.clock.monotonic()
+    return now >= this.#lease.endsAt && this.authority === 'doubtful' && now >= this.#followedUntil
   }
 
   /** Calls `resume` once `holdsRequests` is false. */
