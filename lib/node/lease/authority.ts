@@ -26,13 +26,13 @@ export interface Testimony {
   readonly replacedEndOffset?: Offset | undefined
 }
 
-/** The facts that a broker observes by itself. */
+/** The facts that a broker observes locally. */
 export interface Surroundings {
   /** See `MetadataProgress.received`. */
   readonly received: Offset
   /** The connected brokers. A dead process disconnects immediately, and a silent one after a timeout. */
   readonly peers: readonly NodeId[]
-  /** False if so many voters are disconnected that no controller can be elected. */
+  /** False if too few voters are connected to elect a controller. */
   readonly mayHaveQuorum: boolean
   /** A broker reports an unwritable disk to the controller, which then moves its leaderships. */
   readonly disk: 'good' | 'slow' | 'unwritable'
