@@ -50,6 +50,15 @@ async function installPrograms(folder: string, program: string): Promise<string>
   return programs
 }
 
+/**
+ * Returns a prefix for commands that turns off address randomization, where the system allows that. Wine needs the
+ * address 0x7ffe0000, and silently exits with code 1 if Linux has happened to put the heap there.
+ */
+async function withFixedAddresses(): Promise<string> {
+  const { code } = await runChild('/bin/sh', ['-c', 'setarch --addr-no-randomize true'])
+  return code === 0 ? 'setarch --addr-no-randomize ' : ''
+}
+
 /** Creates an empty Windows installation that runs `program`. It is removed, with all its processes, after the test. */
 export async function startWine(t: Test, program: string): Promise<OtherSystem> {
   const folder = await temporaryFolder()
@@ -80,7 +89,7 @@ export async function startWine(t: Test, program: string): Promise<OtherSystem> 
 
   // node.exe cannot use the pipes of Linux, so its streams are files. Output to a file is written there directly.
   const launcher = join(folder, 'samsa')
-  const run = `${loader} "${programs}/node.exe" '${windowsPath(program)}' "$@" <"$streams/in"`
+  const run = `${await withFixedAddresses()}${loader} "${programs}/node.exe" '${windowsPath(program)}' "$@" <"$streams/in"`
   const script = [
     '#!/bin/sh',
     ...Object.entries(variables).map(([name, value]) => `export ${name}='${value}'`),

@@ -4,6 +4,9 @@ import t, { type Test } from 'tap'
 import { type Cluster, createCluster } from '../../../lib/tools/testing/index.ts'
 import { findFreePorts } from '../../../lib/tools/local-cluster/port-search.ts'
 import { assertMatch, assertRejects, assertThrows } from '../../support/assertions.ts'
+import { metadata } from '../../../lib/protocol/schemas/03-metadata.ts'
+import { until } from '../../support/waiting.ts'
+import { Wire } from '../../support/wire.ts'
 
 async function clientsOf(t: Test, { brokers }: Cluster): Promise<{ kafka: Kafka; admin: Admin; producer: Producer }> {
   const kafka = new Kafka({ brokers, logLevel: logLevel.NOTHING, retry: { initialRetryTime: 20, retries: 10 } })
@@ -89,25 +92,24 @@ t.test('nodes can be paused, isolated by a network partition, and given clock sk
     topics: { orders: { config: { 'message.timestamp.type': 'LogAppendTime' } } },
   })
   t.teardown(() => cluster.stop())
-  const { admin, producer } = await clientsOf(t, cluster)
-  /** An isolated broker disconnects its clients, and kafkajs does not retry this request. */
-  const leader = async (): Promise<number | undefined> => {
-    try {
-      return (await admin.fetchTopicMetadata({ topics: ['orders'] })).topics[0]?.partitions[0]?.leader
-    } catch (error) {
-      if (!(error instanceof Error && error.name === 'KafkaJSConnectionClosedError')) throw error
-      return leader()
-    }
+  const { producer } = await clientsOf(t, cluster)
+  /** Asks one node, because an isolated broker reports no leader or disconnects its clients. */
+  const leaderAt = async (nodeId: number): Promise<number> => {
+    const wire = await Wire.open(Number(cluster.brokers[nodeId - 1].split(':')[1]))
+    const response = await wire.request(metadata, 1, { topics: [{ name: 'orders' }] }).catch(() => undefined)
+    wire.close()
+    return response?.topics[0].partitions[0]?.leaderId ?? -1
   }
+  const leaderAmong = (ids: number[]) =>
+    until('there is a leader', () => leaderAt(ids[0]).then((id) => ids.includes(id) && id))
   const send = async () => (await producer.send({ topic: 'orders', messages: [{ value: 'tea' }] }))[0]?.logAppendTime
   await cluster.chaos('skew', 'all', { by: '+1h' })
   t.ok(Number(await send()) > Date.now() + 3_000_000)
-  const first = await leader()
+  const first = await leaderAmong([1, 2, 3])
   const others = [1, 2, 3].filter((id) => id !== first)
   await cluster.chaos('split', `${first}/${others.join()}`)
-  while ((await leader()) === first) await new Promise((resolve) => setTimeout(resolve, 20))
+  const second = await leaderAmong(others)
   await cluster.chaos('heal')
-  const second = await leader()
   await cluster.chaos('pause', `${second}`)
   const sending = send()
   t.equal(await Promise.race([sending, new Promise((resolve) => setTimeout(() => resolve('waits'), 100))]), 'waits')
