@@ -6,7 +6,7 @@ export const groupConfigs = {
   'group.coordinator.rebalance.protocols': define(
     'list',
     'classic,consumer,streams',
-    'Enabled group protocols. Only consumer can be disabled here, and streams groups are not supported.',
+    'Enabled group protocols. Only consumer and streams can be disabled here.',
     { oneOf: ['classic', 'consumer', 'share', 'streams'] },
   ),
   'group.coordinator.threads': define('int', '4', 'Kafka: number of group coordinator threads.', {
@@ -159,7 +159,7 @@ export const groupConfigs = {
     'int',
     '45000',
     'Time without a heartbeat after which a member of a streams group is removed.',
-    { min: 1, effect: 'planned' },
+    { min: 1 },
   ),
   'group.streams.min.session.timeout.ms': define(
     'int',
@@ -167,7 +167,6 @@ export const groupConfigs = {
     'Minimum streams.session.timeout.ms that a group can set.',
     {
       min: 1,
-      effect: 'planned',
     },
   ),
   'group.streams.max.session.timeout.ms': define(
@@ -176,12 +175,10 @@ export const groupConfigs = {
     'Maximum streams.session.timeout.ms that a group can set.',
     {
       min: 1,
-      effect: 'planned',
     },
   ),
   'group.streams.heartbeat.interval.ms': define('int', '5000', 'Heartbeat interval for streams group members.', {
     min: 1,
-    effect: 'planned',
   }),
   'group.streams.min.heartbeat.interval.ms': define(
     'int',
@@ -189,7 +186,6 @@ export const groupConfigs = {
     'Minimum streams.heartbeat.interval.ms that a group can set.',
     {
       min: 1,
-      effect: 'planned',
     },
   ),
   'group.streams.max.heartbeat.interval.ms': define(
@@ -198,14 +194,13 @@ export const groupConfigs = {
     'Maximum streams.heartbeat.interval.ms that a group can set.',
     {
       min: 1,
-      effect: 'planned',
     },
   ),
   'group.streams.assignment.interval.ms': define(
     'int',
     '1000',
     'Minimum time between assignment updates for a streams group.',
-    { min: 0, scope: 'cluster-wide', effect: 'planned' },
+    { min: 0, scope: 'cluster-wide' },
   ),
   'group.streams.min.assignment.interval.ms': define(
     'int',
@@ -214,7 +209,6 @@ export const groupConfigs = {
     {
       min: 0,
       scope: 'cluster-wide',
-      effect: 'planned',
     },
   ),
   'group.streams.max.assignment.interval.ms': define(
@@ -224,12 +218,10 @@ export const groupConfigs = {
     {
       min: 0,
       scope: 'cluster-wide',
-      effect: 'planned',
     },
   ),
   'group.streams.max.size': define('int', maxIntText, 'Maximum number of members in a streams group.', {
     min: 1,
-    effect: 'planned',
   }),
   'group.consumer.assignors': define(
     'list',
@@ -244,7 +236,6 @@ export const groupConfigs = {
   ),
   'group.streams.num.standby.replicas': define('int', '0', 'Number of standby replicas for each stream task.', {
     min: 0,
-    effect: 'planned',
   }),
   'group.streams.max.standby.replicas': define(
     'int',
@@ -252,13 +243,17 @@ export const groupConfigs = {
     'Maximum streams.num.standby.replicas that a group can set.',
     {
       min: 0,
-      effect: 'planned',
     },
   ),
   'group.streams.initial.rebalance.delay.ms': define(
     'int',
     '3000',
     'How long a new streams group waits for more members before its first rebalance.',
-    { min: 0, effect: 'planned' },
+    { min: 0 },
+  ),
+  'group.streams.rack.aware.assignment.tags': define(
+    'list',
+    '',
+    'Client tags in which the active task and its standbys should differ, such as a zone.',
   ),
 } as const satisfies Readonly<Record<string, ConfigDefinition>>

@@ -1,7 +1,7 @@
 /**
- * Per-group configs (KIP-848, KIP-932). Most of them override the broker config `group.NAME`. The broker's `min` and
- * `max` configs define their allowed range: new values are validated against it, and existing values are clamped if the
- * range changes.
+ * Per-group configs (KIP-848, KIP-932, KIP-1071). Most of them override the broker config `group.NAME`. The broker's
+ * `min` and `max` configs define their allowed range: new values are validated against it, and existing values are
+ * clamped if the range changes.
  */
 import {
   type ConfigDefinition,
@@ -19,7 +19,7 @@ const scope = 'cluster-wide'
 const int = (text: string, doc: string, min = 1): ConfigDefinition<'int', string> =>
   define('int', text, doc, { min, scope })
 
-/** The group configs that override a broker config. */
+/** The group configs that override a broker config within its bounds. */
 const boundedConfigs = {
   'consumer.assignment.interval.ms': int('1000', 'Minimum time between partition assignment updates for the group.', 0),
   'consumer.heartbeat.interval.ms': int('5000', 'Heartbeat interval for members of the group.'),
@@ -40,9 +40,19 @@ const boundedConfigs = {
     '45000',
     'Time without a heartbeat after which a member of the share group is removed.',
   ),
+  'streams.assignment.interval.ms': int(
+    '1000',
+    'Minimum time between task assignment updates for the streams group.',
+    0,
+  ),
+  'streams.heartbeat.interval.ms': int('5000', 'Heartbeat interval for members of the streams group.'),
+  'streams.session.timeout.ms': int(
+    '45000',
+    'Time without a heartbeat after which a member of the streams group is removed.',
+  ),
 } as const
 
-/** The group configs that have no counterpart in the broker's configs. */
+/** The group configs that have no such pair of bounds. */
 const ownConfigs = {
   'errors.deadletterqueue.copy.record.enable': define(
     'boolean',
@@ -74,9 +84,21 @@ const ownConfigs = {
     'Whether members of the share group may renew their locks.',
     { scope },
   ),
+  'streams.assignor.name': define('string', 'sticky', 'Task assignor of the streams group.', {
+    scope,
+    oneOf: ['sticky'],
+  }),
+  'streams.initial.rebalance.delay.ms': int('3000', 'How long an empty streams group waits for more members.', 0),
+  'streams.num.standby.replicas': int('0', 'Number of standby replicas for each stateful task.', 0),
+  'streams.rack.aware.assignment.tags': define(
+    'list',
+    '',
+    'Client tags in which the active task and its standbys should differ.',
+    { scope },
+  ),
 } as const
 
-/** All group configs. Streams groups are not supported. */
+/** All group configs. */
 export const groupOverrides = { ...boundedConfigs, ...ownConfigs } as const satisfies Readonly<
   Record<string, ConfigDefinition<ConfigType>>
 >
@@ -112,7 +134,7 @@ export function groupValue(name: BoundedConfig, overrides: Texts | undefined, br
   return Math.min(Math.max(Number(parsed.value), broker[boundOf(name, 'min')]), broker[boundOf(name, 'max')])
 }
 
-/** Returns the value of a group config that has no counterpart in the broker's configs. */
+/** Returns the value of a group config without bounds, or its own default. */
 export function ownGroupValue<Name extends keyof typeof ownConfigs>(
   name: Name,
   overrides: Texts | undefined,
@@ -138,8 +160,9 @@ export function groupConfigProblem(texts: Texts, broker: BrokerConfig): string |
     const problem = valueProblem(name, text, broker)
     if (problem !== undefined) return problem
   }
-  for (const type of ['consumer', 'share'] as const) {
+  for (const type of ['consumer', 'share', 'streams'] as const) {
     const [session, interval] = [`${type}.session.timeout.ms`, `${type}.heartbeat.interval.ms`] as const
+    if (!texts.has(session) && !texts.has(interval)) continue
     if (groupValue(session, texts, broker) <= groupValue(interval, texts, broker))
       return `${session} must be greater than ${interval}`
   }
@@ -154,6 +177,8 @@ function valueProblem(name: string, text: string, broker: BrokerConfig): string 
     return invalidValue(name, text, 'Value must be earliest, latest, or a duration such as by_duration:PT1H')
   if (name === 'errors.deadletterqueue.topic.name' && text.trim().startsWith('__'))
     return invalidValue(name, text, 'The name of a dead-letter topic must not start with two underscores')
+  if (name === 'streams.num.standby.replicas' && Number(parsed.value) > broker['group.streams.max.standby.replicas'])
+    return `${name} must be less than or equal to group.streams.max.standby.replicas`
   if (!isBounded(name)) return undefined
   const [lowest, highest] = [boundOf(name, 'min'), boundOf(name, 'max')]
   if (Number(parsed.value) < broker[lowest]) return `${name} must be greater than or equal to ${lowest}`

@@ -1,7 +1,7 @@
 /**
  * Wire format of the records in `__consumer_offsets`. A key is an int16 record type (given in parentheses below)
  * followed by a message. A value is an int16 version followed by a message. Records of share groups and streams groups
- * are not supported.
+ * have their own files.
  */
 import { array, bits64, bytes, int32, int64, int8, listOf, message, string, struct, uuid } from './schema.ts'
 import { firstOwnTag } from './schemas/share-fields.ts'

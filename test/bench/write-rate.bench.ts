@@ -3,6 +3,7 @@
  * background work of one build never slows down the other. Requires Linux.
  *
  *   node dist-test/bench/write-rate.bench.js --peer FOLDER [--rounds 3] [--seconds 45] [--only TEXT] [--cpu-prof DIR]
+ *     [--set KEY=VALUE]...   a config of this build only
  *
  * By default, a run is long enough to include a drain by age.
  */
@@ -18,6 +19,7 @@ const { values: options } = parseArgs({
     rounds: { type: 'string', default: '3' },
     seconds: { type: 'string', default: '45' },
     only: { type: 'string', default: '' },
+    set: { type: 'string', multiple: true, default: [] },
     'cpu-prof': { type: 'string' },
   },
 })
@@ -35,7 +37,8 @@ const workloads = [
 async function run(folder: string, { partitions, batchBytes, flushes }: (typeof workloads)[number]) {
   // The load overloads a small machine on purpose, which must not cause leader elections.
   const timeouts = { 'broker.session.timeout.ms': '30000', 'controller.quorum.fetch.timeout.ms': '15000' }
-  const set = { 'log.flush.before.ack': String(flushes), ...timeouts }
+  const own = folder === '.' ? Object.fromEntries(options.set.map((pair) => pair.split('='))) : {}
+  const set = { 'log.flush.before.ack': String(flushes), ...timeouts, ...own }
   const profiles = folder === '.' ? options['cpu-prof'] : undefined
   const nodeArgs = profiles === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${profiles}`]
   const cluster = await startSamsa({ name: folder, nodes: 3, program: join(folder, 'bin/samsa.cjs'), set, nodeArgs })

@@ -29,12 +29,11 @@ t.test('waits for a lagging broker, but not for a dead one, and not forever', as
       broker: (id) => clients[id]?.anyBroker() ?? Promise.reject(new ClientError('connect', 'The broker is down.')),
       delay: async () => onSecond(++seconds),
     }
-    await awaitAgreement(cluster, ['a'], timeoutMs)
-    return seconds
+    return (await awaitAgreement(cluster, ['a'], timeoutMs)) ? seconds : `expired after ${seconds}`
   }
   for (const [name, change] of Object.entries(changes)) {
     await change(clients[0])
-    t.equal(await secondsUntilAgreement(() => undefined), 10, `${name}: the broker stays behind`)
+    t.equal(await secondsUntilAgreement(() => undefined), 'expired after 10', `${name}: the broker stays behind`)
     t.equal(await secondsUntilAgreement((second) => second === 2 && change(clients[1])), 2, `${name}: it catches up`)
   }
 })

@@ -1,6 +1,6 @@
 /** Groups for the fake cluster: the real coordinator and API handlers, in virtual time. */
 import { createMatchTopics } from '../../lib/node/broker/groups/match-topics.ts'
-import { consumerProtocol } from '../../lib/node/broker/groups/consumer-protocol.ts'
+import { consumerProtocol } from '../../lib/protocol/consumer-protocol.ts'
 import type { LocalGroupCoordinator } from '../../lib/node/broker/groups/group-coordinator.ts'
 import { ApiError } from '../../lib/common/errors.ts'
 import { zeroUuid } from '../../lib/common/ids.ts'

@@ -250,7 +250,7 @@ t.test("a group config is clamped to the broker's limits, and defaults to the br
     effectiveGroupConfigs(own, of, [name]).map(({ value, source, synonyms }) => [value, source, synonyms.length])
   t.strictSame(described(undefined), [['46000', 'staticBroker', 2]])
   t.strictSame(described(map({ [name]: '50000' })), [['50000', 'group', 3]])
-  t.equal(effectiveGroupConfigs(undefined, of).length, 14)
+  t.equal(effectiveGroupConfigs(undefined, of).length, 21)
   const node = configOf({ 'group.consumer.max.session.timeout.ms': '48000' })
   t.strictSame(
     [undefined, map({ [name]: '47000' }), map({ [name]: '50000' }), map({ [name]: 'x' })].map((own) =>

@@ -9,6 +9,7 @@ import { Writer } from '../../lib/protocol/writer.ts'
 import { until } from '../support/waiting.ts'
 import { range } from '../support/range.ts'
 import { commitOf, groupIds, type LargeCluster, patienceMs } from './large-cluster.ts'
+import { reading, streamsJoin } from '../support/topologies.ts'
 
 type Steps = Record<string, (cluster: LargeCluster) => Promise<unknown>>
 
@@ -95,6 +96,32 @@ export const consumerSteps: Steps = {
     const isAssigned = async () =>
       (await toGroup(cluster, schemas.consumerGroupHeartbeat, byPattern)).assignment?.topicPartitions.length === 1001
     await until('the member has all topics', isAssigned, patienceMs)
+  },
+
+  async StreamsGroupHeartbeat(cluster) {
+    const id = await cluster.coordinatorOf('streams')
+    const join = (member) =>
+      streamsJoin('streams', `member-${member}`, reading('large'), { userEndpoint: { host: 'host', port: member } })
+    await cluster.withClients(id, members, (client, member) =>
+      client.send(id, schemas.streamsGroupHeartbeat, join(member)),
+    )
+    const isAssigned = async () => (await toGroup(cluster, schemas.streamsGroupHeartbeat, join(0))).status.length === 0
+    await until('the tasks are assigned', isAssigned, patienceMs)
+  },
+
+  StreamsGroupDescribe: (cluster) =>
+    toCoordinators(
+      cluster,
+      schemas.streamsGroupDescribe,
+      [...groupIds, 'streams'],
+      (ids) => ({ groupIds: ids, includeAuthorizedOperations: true }),
+      { expects: ['GROUP_ID_NOT_FOUND'] },
+    ),
+
+  StreamsGroupTopologyDescriptionUpdate(cluster) {
+    const topologyDescription = { subtopologies: [], globalStores: [] }
+    const request = { groupId: 'streams', memberId: 'member-0', topologyEpoch: 0, topologyDescription }
+    return cluster.send(1, schemas.streamsGroupTopologyDescriptionUpdate, request, { expects: ['UNSUPPORTED_VERSION'] })
   },
 
   ListGroups: (cluster) => cluster.each(schemas.listGroups, () => ({})),

@@ -9,9 +9,9 @@ const limits: Readonly<Record<number, string>> = {
   2: 'Tiered storage is not supported: the earliest local offset is the log start offset, and the latest tiered offset is -1.',
   22: 'Version 6 (two-phase commit) is not advertised, as in Kafka.',
   35: 'A node has only one log directory.',
-  57: 'The feature for streams groups (`streams.version`) is not supported, and cannot be enabled.',
   78: '`BatchSize` is ignored. A large uncompressed batch is sent without the records that the member has not acquired.',
   80: 'The response is sent only after the change is committed, even if a version 1 request does not ask for that.',
+  93: 'The response is always UNSUPPORTED_VERSION, as in Kafka without a plugin for topology descriptions.',
 }
 
 interface Missing {
@@ -33,14 +33,6 @@ export const missing: readonly Missing[] = [
       [41, 'DescribeDelegationToken'],
     ],
     without: 'Clients authenticate with passwords, certificates or OAuth tokens.',
-  },
-  {
-    area: 'Streams groups',
-    apis: [
-      [88, 'StreamsGroupHeartbeat'],
-      [89, 'StreamsGroupDescribe'],
-    ],
-    without: 'The streams rebalance protocol cannot be used.',
   },
   {
     area: 'Client telemetry',
@@ -127,7 +119,7 @@ export function supportPage(): string {
   return `# Protocol support
 
 Samsa implements the client protocol of Apache Kafka 4.4.
-It does not support the two APIs that are new in that version, StreamsGroupTopologyDescriptionUpdate (93) and UnregisterController (94).
+It does not support UnregisterController (94), which is new in that version.
 This page is generated from the schemas in lib/protocol/schemas.
 
 ## Supported APIs

@@ -36,5 +36,5 @@ t.test('every Kafka API is either supported or listed as missing', { skip }, asy
     ...apis.map((api) => `${api.key} ${api.name}`),
     ...missing.flatMap((area) => area.apis.map(([key, name]) => `${key} ${name}`)),
   ]
-  t.strictSame(ours.sort(), live.sort())
+  t.strictSame(ours.sort(), [...live, '93 StreamsGroupTopologyDescriptionUpdate'].sort(), 'the table is from Kafka 4.3')
 })

@@ -5,19 +5,29 @@ import { KafkaError } from '../errors.ts'
 import { withTimeLimit } from '../time-limit.ts'
 import { backoffMs } from '../../common/backoff.ts'
 import { type NodeId, zeroUuid } from '../../common/ids.ts'
+import { storeFeature } from '../../common/store-feature.ts'
+import { streamsFeature } from '../../common/streams-groups.ts'
 import { metadata } from '../../protocol/schemas/03-metadata.ts'
 
 /** A broker that stays behind, for example because its disk is full, must not block scripts. */
 const maxWaitMs = 10_000
 
+/** Whether the brokers wait for each other before they confirm a change. All nodes that have both features do so. */
+export async function confirmsChangesEverywhere(cluster: Cluster, timeoutMs: number): Promise<boolean> {
+  const connection = await cluster.retry(timeoutMs, () => cluster.anyBroker())
+  return [storeFeature, streamsFeature].every(({ name }) => connection.finalizedLevel(name) > 0)
+}
+
 /**
  * Waits until all brokers that respond report the same replicas and configs for the topics. The quorum's offsets do not
  * prove this: a new controller does not know its observers yet, and a broker applies records after it has fetched them.
+ * Returns false if the brokers still disagree when the wait expires.
  */
-export async function awaitAgreement(cluster: Cluster, names: readonly string[], timeoutMs: number): Promise<void> {
+export async function awaitAgreement(cluster: Cluster, names: readonly string[], timeoutMs: number): Promise<boolean> {
   const { clock } = cluster.deps
   const deadline = clock.monotonic() + Math.min(timeoutMs, maxWaitMs)
   const { brokers } = await cluster.retry(timeoutMs, () => cluster.metadata([]))
+  if (brokers.length <= 1) return true
   const describe = (id: NodeId): Promise<string | undefined> =>
     withTimeLimit(
       clock,
@@ -28,12 +38,13 @@ export async function awaitAgreement(cluster: Cluster, names: readonly string[],
       if (error instanceof KafkaError) return undefined
       throw error
     })
-  for (let round = 1; brokers.length > 1 && clock.monotonic() < deadline; round++) {
+  for (let round = 1; clock.monotonic() < deadline; round++) {
     const descriptions = new Set(await Promise.all(brokers.map(({ id }) => describe(id))))
     descriptions.delete(undefined)
-    if (descriptions.size <= 1) return
+    if (descriptions.size <= 1) return true
     await cluster.delay(backoffMs(round, 20, 500))
   }
+  return false
 }
 
 /** Returns one broker's description of the topics, as text that does not depend on the order of its responses. */

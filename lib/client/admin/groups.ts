@@ -1,14 +1,22 @@
 /** Lists, describes and deletes groups. All functions throw ResponseError and ClientError. */
-import type { Millis, NodeId } from '../../common/ids.ts'
+import type { Millis, NamedPartitions, NodeId } from '../../common/ids.ts'
 import type { ResponseOf } from '../../protocol/schema.ts'
 import { describeGroups as describeGroupsApi } from '../../protocol/schemas/15-describe-groups.ts'
 import { listGroups as listGroupsApi } from '../../protocol/schemas/16-list-groups.ts'
 import { deleteGroups as deleteGroupsApi } from '../../protocol/schemas/42-delete-groups.ts'
 import { consumerGroupDescribe } from '../../protocol/schemas/69-consumer-group-describe.ts'
 import { shareGroupDescribe } from '../../protocol/schemas/77-share-group-describe.ts'
+import { streamsGroupDescribe } from '../../protocol/schemas/89-streams-group-describe.ts'
+import {
+  type MemberTasks,
+  type StreamsGroup,
+  tasksOf,
+  type TopologyTopic,
+  topologyTopics,
+} from './streams-description.ts'
 import type { Outcome } from './changes.ts'
 import type { Cluster } from '../cluster.ts'
-import { type NamedPartitions, readAssignment, readSubscription } from '../consumer/consumer-protocol.ts'
+import { readAssignment, readSubscription } from '../../protocol/consumer-protocol.ts'
 import { GroupCoordinator } from '../group-coordinator.ts'
 import { ResponseError, checkCode, ClientError, shouldRetry, withOperation } from '../errors.ts'
 
@@ -52,8 +60,8 @@ export async function listGroups(cluster: Cluster, timeoutMs: Millis): Promise<r
   )
 }
 
-/** A member with its assignment. */
-export interface GroupMember {
+/** A member with its assignment. A member of a streams group also has tasks. */
+export interface GroupMember extends Partial<MemberTasks> {
   readonly memberId: string
   readonly instanceId: string | null
   readonly rackId: string | null
@@ -72,7 +80,7 @@ export interface GroupMember {
 /** A group and its members. */
 export interface GroupDescription {
   readonly groupId: string
-  readonly type: 'classic' | 'consumer' | 'share'
+  readonly type: 'classic' | 'consumer' | 'share' | 'streams'
   readonly state: string
   readonly protocolType: string
   /** The partition assignor, or an empty string if the group has not selected one yet. */
@@ -82,34 +90,42 @@ export interface GroupDescription {
   readonly assignmentEpoch: number | null
   readonly coordinator: NodeId
   readonly members: readonly GroupMember[]
+  /** Set only for a streams group. */
+  readonly topologyTopics?: readonly TopologyTopic[]
 }
 
-/** Describes classic, consumer and share groups. The outcome of an unknown group is GROUP_ID_NOT_FOUND. */
+/** Describes groups of all types. The outcome of an unknown group is GROUP_ID_NOT_FOUND. */
 export async function describeGroups(
   cluster: Cluster,
   groupIds: readonly string[],
   timeoutMs: Millis,
 ): Promise<readonly Outcome<GroupDescription>[]> {
-  return eachGroup(groupIds, (groupId) =>
-    cluster.retry(timeoutMs, () => describeOnce(new GroupCoordinator(cluster, groupId)), shouldRetry),
-  )
+  return eachGroup(groupIds, (groupId) => cluster.retry(timeoutMs, () => describeOnce(cluster, groupId), shouldRetry))
 }
 
 /** Describes one group. Throws GROUP_ID_NOT_FOUND if it does not exist. */
 export async function describeGroup(cluster: Cluster, groupId: string, timeoutMs: Millis): Promise<GroupDescription> {
-  return cluster.retry(timeoutMs, () => describeOnce(new GroupCoordinator(cluster, groupId)), shouldRetry)
+  return cluster.retry(timeoutMs, () => describeOnce(cluster, groupId), shouldRetry)
 }
 
 /** Each type of group has its own API, which reports groups of other types as not found. */
-async function describeOnce(coordinator: GroupCoordinator): Promise<GroupDescription> {
+async function describeOnce(cluster: Cluster, groupId: string): Promise<GroupDescription> {
+  const coordinator = new GroupCoordinator(cluster, groupId)
   try {
     return await describeConsumerOrClassic(coordinator)
   } catch (error) {
-    if (!isOtherType(error) || !(await coordinator.connection()).supports(shareGroupDescribe))
-      throw withOperation('describe', error)
-    return describeShare(coordinator).catch((shareError: unknown) => {
-      throw isOtherType(shareError) ? error : shareError
-    })
+    if (!isOtherType(error)) throw withOperation('describe', error)
+    for (const [api, describe] of [
+      [shareGroupDescribe, describeShare],
+      [streamsGroupDescribe, describeStreams],
+    ] as const) {
+      try {
+        if ((await coordinator.connection()).supports(api)) return await describe(coordinator, cluster)
+      } catch (otherError) {
+        if (!isOtherType(otherError)) throw otherError
+      }
+    }
+    throw withOperation('describe', error)
   }
 }
 
@@ -146,6 +162,40 @@ async function describeShare(coordinator: GroupCoordinator): Promise<GroupDescri
       assignment: assignment.topicPartitions.map(({ topicName, partitions }) => ({ topic: topicName, partitions })),
       target: null,
     })),
+  }
+}
+
+async function describeStreams(coordinator: GroupCoordinator, cluster: Cluster): Promise<GroupDescription> {
+  const nodeId = await coordinator.nodeId()
+  const { groups } = await coordinator.request({
+    api: streamsGroupDescribe,
+    input: { groupIds: [coordinator.groupId], includeAuthorizedOperations: false },
+    errorOf: (response) => failureOf(response.groups[0]),
+  })
+  const group = groups[0] as StreamsGroup
+  const topics = await topologyTopics(cluster, group)
+  const subscribedTopics = topics.filter(({ role }) => role !== 'changelog').map(({ topic }) => topic)
+  return {
+    groupId: group.groupId,
+    type: 'streams',
+    state: group.groupState,
+    protocolType: 'streams',
+    assignor: group.assignorName ?? '',
+    groupEpoch: group.groupEpoch,
+    assignmentEpoch: group.assignmentEpoch,
+    coordinator: nodeId,
+    topologyTopics: topics,
+    members: group.members.map((member) => {
+      const { memberId, instanceId, rackId, clientId, clientHost, memberEpoch } = member
+      const identity = { memberId, instanceId, rackId, clientId, clientHost, memberEpoch }
+      return {
+        ...identity,
+        protocol: 'streams',
+        subscribedTopics,
+        subscribedRegex: null,
+        ...tasksOf(group, member, topics),
+      }
+    }),
   }
 }
 

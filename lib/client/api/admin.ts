@@ -105,7 +105,7 @@ export interface GroupListing {
 /** A group and its members. */
 export interface GroupDescription {
   readonly groupId: string
-  readonly type: 'classic' | 'consumer' | 'share'
+  readonly type: 'classic' | 'consumer' | 'share' | 'streams'
   /** The group state, such as Stable or Empty. */
   readonly state: string
   /** The partition assignor, or an empty string if the group has not selected one yet. */

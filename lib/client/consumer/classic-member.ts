@@ -3,7 +3,7 @@
  * assignor), and in each rebalance all members revoke everything and rejoin (eager rebalancing).
  */
 import { backoffMs } from '../../common/backoff.ts'
-import type { Millis } from '../../common/ids.ts'
+import type { Millis, NamedPartitions } from '../../common/ids.ts'
 import { heartbeat as heartbeatApi } from '../../protocol/schemas/12-heartbeat.ts'
 import { joinGroup as joinGroupApi } from '../../protocol/schemas/11-join-group.ts'
 import { leaveGroup as leaveGroupApi } from '../../protocol/schemas/13-leave-group.ts'
@@ -11,12 +11,11 @@ import { syncGroup as syncGroupApi } from '../../protocol/schemas/14-sync-group.
 import { errorCode } from '../../common/errors.ts'
 import type { ResponseOf } from '../../protocol/schema.ts'
 import {
-  type NamedPartitions,
   readAssignment,
   readSubscription,
   writeAssignment,
   writeSubscription,
-} from './consumer-protocol.ts'
+} from '../../protocol/consumer-protocol.ts'
 import { ResponseError, ClientError, isTransient } from '../errors.ts'
 import type { GroupMember, MemberDeps } from './group-member.ts'
 import type { Membership } from '../admin/group-offsets.ts'
@@ -142,7 +141,9 @@ export class ClassicMember implements GroupMember {
         memberId: this.#memberId,
         groupInstanceId: options.instanceId ?? null,
         protocolType,
-        protocols: [{ name: options.classicAssignor.name, metadata: writeSubscription(options.topics) }],
+        protocols: [
+          { name: options.classicAssignor.name, metadata: writeSubscription({ version: 1, topics: options.topics }) },
+        ],
       },
       maxWaitMs: rebalanceTimeoutMs,
       errorOf: (response) => ({
@@ -159,7 +160,7 @@ export class ClassicMember implements GroupMember {
     }))
     this.#assignedCounts = await this.#partitionCounts([...new Set(subscribed.flatMap(({ topics }) => topics))])
     const assigned = this.#deps.options.classicAssignor.assign(subscribed, this.#assignedCounts)
-    return members.map(({ memberId }) => ({ memberId, assignment: writeAssignment(assigned.get(memberId) ?? []) }))
+    return members.map(({ memberId }) => ({ memberId, assignment: writeAssignment(assigned.get(memberId) ?? [], 1) }))
   }
 
   async #partitionCounts(names: readonly string[]): Promise<Map<string, number>> {

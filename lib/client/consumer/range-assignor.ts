@@ -2,7 +2,7 @@
  * Kafka's range assignor, for classic groups: each subscriber of a topic gets a range of consecutive partitions. If
  * they cannot be divided evenly, the first subscribers get one extra partition.
  */
-import type { NamedPartitions } from './consumer-protocol.ts'
+import type { NamedPartitions } from '../../common/ids.ts'
 
 /** A member and its subscription. */
 export interface Subscriber {

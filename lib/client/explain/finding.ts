@@ -10,6 +10,7 @@ export type Cause =
   | 'no leader'
   | 'not allowed'
   | 'no such topic'
+  | 'topology not ready'
   | 'a record ends its members'
   | 'members exit repeatedly'
   | 'handler too slow'

@@ -2,7 +2,7 @@
  * Reads a group's history of members and offset commits from `__consumer_offsets`, which clients can consume like any
  * other topic. Compaction removes older records, so the history may cover only a few minutes.
  */
-import type { Millis, Offset, ProducerId, Timestamp, TopicId } from '../../common/ids.ts'
+import type { Millis, NamedPartitions, Offset, ProducerId, Timestamp, TopicId } from '../../common/ids.ts'
 import { addTo } from '../../common/lists.ts'
 import { isControl, isTransactional, producerId } from '../../common/record-batch.ts'
 import { codec } from '../../protocol/codec.ts'
@@ -18,12 +18,20 @@ import {
 } from '../../protocol/coordinator-records.ts'
 import { readVersioned } from '../../protocol/prefixed-message.ts'
 import { DecodeError, Reader } from '../../protocol/reader.ts'
-import { type NamedPartitions, readAssignment } from '../consumer/consumer-protocol.ts'
+import { activePartitions, streamsMemberValue, streamsRecordTypes } from '../../protocol/streams-records.ts'
+import { readAssignment } from '../../protocol/consumer-protocol.ts'
 import { type ConsumedRecord, decodeBatch, type FetchedBatch } from '../consumer/fetched-batches.ts'
 import { type NamedPartition, partitionKey } from '../topic-partition.ts'
 import type { Commit, GroupHistory, MemberLife } from './group-evidence.ts'
 
-const types = { offsetCommit: 1, groupMetadata: 2, consumerGroup: 3, consumerMember: 5, currentAssignment: 8 } as const
+const types = {
+  offsetCommit: 1,
+  groupMetadata: 2,
+  consumerGroup: 3,
+  consumerMember: 5,
+  currentAssignment: 8,
+  ...streamsRecordTypes,
+} as const
 
 type OpenLife = { -readonly [Key in keyof MemberLife]: MemberLife[Key] }
 type Identity = Omit<MemberLife, 'from' | 'to' | 'partitions'>
@@ -43,6 +51,8 @@ export class GroupLog {
   readonly #topics = new Set<string>()
   /** The commits of open transactions, which take effect only when their transaction commits. */
   readonly #pending = new Map<ProducerId, (Commit & NamedPartition)[]>()
+  /** The encoded topology of a streams group. */
+  #topology: Buffer | null = null
 
   constructor(groupId: string) {
     this.#groupId = groupId
@@ -109,20 +119,26 @@ export class GroupLog {
       case types.groupMetadata:
         if (codec(groupMetadataKey, 0).decode(key).group === this.#groupId) this.#readGeneration(value, at)
         return
+      case types.streamsTopology:
+        if (codec(consumerGroupKey, 0).decode(key).groupId === this.#groupId)
+          this.#topology = value && Buffer.from(value)
+        return
+      case types.streamsGroup:
       case types.consumerGroup:
         if (codec(consumerGroupKey, 0).decode(key).groupId === this.#groupId) this.#rebalances.push(at)
         return
+      case types.streamsMember:
+      case types.streamsAssignment:
       case types.consumerMember:
       case types.currentAssignment: {
         const { groupId, memberId } = codec(consumerMemberKey, 0).decode(key)
         if (groupId !== this.#groupId) return
         if (value === null) return this.#end(memberId, at)
-        if (type === types.consumerMember) {
-          readVersioned(consumerMemberValue, value, (member) =>
-            this.#begin({ ...member, memberId, sessionTimeoutMs: null }, at),
-          )
-          return
-        }
+        const begin = (member: Omit<Identity, 'memberId' | 'sessionTimeoutMs'>): void =>
+          this.#begin({ ...member, memberId, sessionTimeoutMs: null }, at)
+        if (type === types.consumerMember) return void readVersioned(consumerMemberValue, value, begin)
+        if (type === types.streamsMember) return void readVersioned(streamsMemberValue, value, begin)
+        if (type === types.streamsAssignment) return this.#assign(memberId, activePartitions(value, this.#topology))
         const owned = readVersioned(currentAssignmentValue, value, (current) => current.assignedPartitions) ?? []
         const named = owned.map(({ topicId, partitions }) => ({
           topic: this.topicNames.get(topicId) ?? topicId,

@@ -68,6 +68,7 @@ export function rateGroup(
   const findings = group.type === 'share' ? diagnoseShareGroup(lag) : diagnosis
   const problem = findings === undefined ? withoutProgress(partitions, progress, now) : rateFindings(findings)
   if (problem !== undefined) return problem
+  if (group.state === 'NotReady') return { status: 'stuck', cause: 'Its topics do not fit its topology.' }
   const withoutEnd = partitions.filter(({ end }) => end === null)
   if (withoutEnd.length > 0)
     return { status: 'unknown', cause: `No leader reports the end offset of ${formatPartitions(withoutEnd)}.` }

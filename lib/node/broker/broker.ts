@@ -20,7 +20,7 @@ import { FetchWaits } from './fetch/fetch-wait.ts'
 import { ReadAhead } from './fetch/read-ahead.ts'
 import type { FindPartition } from './shards/coordinator-service.ts'
 import { deleteRecords, endOffsetForEpoch, listOffset } from './fetch/offsets.ts'
-import { consumerProtocol } from './groups/consumer-protocol.ts'
+import { consumerProtocol } from '../../protocol/consumer-protocol.ts'
 import {
   type GroupCoordinatorDeps,
   GroupCoordinatorService,

@@ -84,11 +84,12 @@ export class Partition implements ReplicaOwner {
 
   /**
    * Returns NONE if this replica may serve a client, or else the error to respond with. All APIs use this one rule.
-   * `currentLeaderEpoch` is the epoch that the client sent, or -1.
+   * `currentLeaderEpoch` is the epoch that the client sent, or -1. Some clients assume Kafka's first epoch, 0, which
+   * no leader has here, so it counts as unspecified too.
    */
   servingError(choice: ReplicaChoice, need: Need, currentLeaderEpoch: LeaderEpoch = -1): ErrorName {
     if (this.#state === 'closed') return 'UNKNOWN_TOPIC_OR_PARTITION'
-    if (currentLeaderEpoch !== -1 && currentLeaderEpoch !== this.leaderEpoch)
+    if (currentLeaderEpoch !== -1 && currentLeaderEpoch !== 0 && currentLeaderEpoch !== this.leaderEpoch)
       return currentLeaderEpoch < this.leaderEpoch ? 'FENCED_LEADER_EPOCH' : 'UNKNOWN_LEADER_EPOCH'
     const replica = this.#replica
     const isLeader = replica?.state.role.kind === 'leader'

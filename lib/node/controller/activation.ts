@@ -10,6 +10,7 @@ import type { SecurityRecord } from '../metadata/security-records.ts'
 import { initialFeatures, clusterMinInSync } from './features.ts'
 import { unfinishedUpdates } from './leader-isr-updates.ts'
 import { storeFeature } from '../../common/store-feature.ts'
+import { streamsFeature } from '../../common/streams-groups.ts'
 import type { Steps } from '../../common/steps.ts'
 
 /**
@@ -36,7 +37,7 @@ export function* activationRecords(image: MetadataImage, config: BrokerConfig): 
   const hasMinIsr = image.configs.get(configKey('broker', ''))?.has('min.insync.replicas') === true
   const records = hasMinIsr ? initialFeatures() : bootstrapRecords(config)
   // A cluster that already has brokers is being upgraded, and its operator decides when to enable these features.
-  const optional: readonly string[] = [shareFeature.name, storeFeature.name]
+  const optional: readonly string[] = [shareFeature.name, streamsFeature.name, storeFeature.name]
   return image.brokers.size === 0
     ? records
     : records.filter((record) => record.type !== 'featureLevel' || !optional.includes(record.name))

@@ -9,6 +9,7 @@ import type { ConfigRecord, FeatureLevelRecord, MetadataRecord } from '../metada
 import type { Decision, DecisionInputs } from './decision.ts'
 import type { ControllerResponses, DecidedRequest } from './requests.ts'
 import { storeFeature } from '../../common/store-feature.ts'
+import { streamsFeature } from '../../common/streams-groups.ts'
 
 type Request = Extract<DecidedRequest, { kind: 'updateFeatures' }>
 type Update = Request['updates'][number]
@@ -31,6 +32,7 @@ export interface SupportedFeature {
  *   transaction by its first batch (KIP-890).
  * - `share.version` 1: share groups are enabled (KIP-932). Kafka adds dead letters at level 2, and Samsa has them at
  *   both.
+ * - `streams.version` 1: streams groups are enabled (KIP-1071).
  * - `samsa.store.version` 1, which Kafka does not have: the nodes use store format 4.
  */
 export const supportedFeatures: readonly SupportedFeature[] = [
@@ -40,6 +42,7 @@ export const supportedFeatures: readonly SupportedFeature[] = [
   { name: 'group.version', minLevel: 0, maxLevel: 1, newClusterLevel: 1 },
   { name: 'transaction.version', minLevel: 0, maxLevel: 2, newClusterLevel: 2 },
   { name: shareFeature.name, minLevel: 0, maxLevel: shareFeature.level, newClusterLevel: shareFeature.level },
+  { name: streamsFeature.name, minLevel: 0, maxLevel: streamsFeature.level, newClusterLevel: streamsFeature.level },
   { name: storeFeature.name, minLevel: 0, maxLevel: storeFeature.level, newClusterLevel: storeFeature.level },
 ]
 
@@ -56,6 +59,11 @@ export function hasConsumerGroups(image: MetadataImage): boolean {
 /** Whether share groups are enabled. */
 export function hasShareGroups({ features }: Pick<MetadataImage, 'features'>): boolean {
   return (features.get(shareFeature.name) ?? 0) >= 1
+}
+
+/** Whether streams groups are enabled. */
+export function hasStreamsGroups({ features }: MetadataImage): boolean {
+  return (features.get(streamsFeature.name) ?? 0) >= 1
 }
 
 /** Whether the nodes may switch to store format 4. */

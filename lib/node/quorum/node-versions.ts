@@ -12,6 +12,7 @@ import type { MetadataImage } from '../metadata/image.ts'
 import type { MetadataRecord } from '../metadata/records.ts'
 import type { PeerIdentity } from '../rpc/types.ts'
 import { storeFeature } from '../../common/store-feature.ts'
+import { streamsFeature } from '../../common/streams-groups.ts'
 
 /** Releases that read entries of this version also support transactions. */
 const firstWithTransactions = 3
@@ -76,6 +77,13 @@ export class NodeVersions {
         'the upgrade is finalized',
         image,
         (id) => this.#peers.get(id)?.hasSegmentFiles === false,
+      )
+    if (enables(streamsFeature))
+      this.#requireOfAll(
+        'streams groups',
+        'the upgrade is finalized',
+        image,
+        (id) => this.#peers.get(id)?.hasStreamsGroups === false,
       )
     if (enables(shareFeature))
       this.#requireOfAll(

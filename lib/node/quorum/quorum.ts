@@ -18,7 +18,7 @@ import type { MetadataReplica } from './replica-types.ts'
 import { type Detour, Detours } from './detours.ts'
 import { IncomingRequests } from './incoming-requests.ts'
 import { mayHaveActed, outcomeOfRetry, requestForRetry, requestWithRetries } from './retried-requests.ts'
-import type { HistoryEntry, LocalQuorumStatus, MetadataListener, Quorum } from './types.ts'
+import type { Decided, HistoryEntry, LocalQuorumStatus, MetadataListener, Quorum } from './types.ts'
 import { isForwardedChange, isFromClient } from './request-kinds.ts'
 import { complete } from '../../common/steps.ts'
 import type { Turns } from '../../io/turns.ts'
@@ -54,8 +54,10 @@ export interface NodeQuorum extends Quorum {
   readonly isStalled: boolean
   /** See `MetadataReplica.appliedEndOffset`. */
   readonly appliedEndOffset: Offset
-  /** Resolves when all listeners have applied the metadata below `endOffset`, or the quorum has closed. */
-  whenApplied(endOffset: Offset): Promise<void>
+  /** Resolves when all listeners have applied the metadata below `endOffset`, after `limitMs`, or on closing. */
+  whenApplied(endOffset: Offset, limitMs?: Millis): Promise<void>
+  /** Like `request`, but also returns the offset. A node with a stalled disk or a cut link may not have replayed it. */
+  decide<R extends ControllerRequest>(request: R, timeoutMs?: Millis): Promise<Decided<R>>
   /** See `MetadataReplica.markUnverified`. */
   markUnverified(): void
   /** Called when role, epoch, leader or voters have changed. */
@@ -165,8 +167,13 @@ export class ClusterQuorum implements NodeQuorum {
     return this.#deps.replica.appliedEndOffset
   }
 
-  whenApplied(endOffset: Offset): Promise<void> {
-    return this.#deps.replica.replayed(endOffset).done.catch(() => undefined)
+  async whenApplied(endOffset: Offset, limitMs?: Millis): Promise<void> {
+    if (this.appliedEndOffset >= endOffset) return
+    const { done, cancel } = this.#deps.replica.replayed(endOffset)
+    // `done` rejects only if the replica closes.
+    const ended = done.catch(() => undefined)
+    await (limitMs === undefined ? ended : this.#withTimeout(limitMs, ended))
+    cancel()
   }
 
   raftStatus(): RaftStatus {
@@ -206,10 +213,14 @@ export class ClusterQuorum implements NodeQuorum {
     return this.#deps.replica.history(from)
   }
 
-  async request<R extends ControllerRequest>(
+  async request<R extends ControllerRequest>(request: R, timeoutMs?: Millis): Promise<ControllerResponse<R>> {
+    return (await this.decide(request, timeoutMs)).response
+  }
+
+  async decide<R extends ControllerRequest>(
     request: R,
     timeoutMs = this.#options.requestTimeoutMs,
-  ): Promise<ControllerResponse<R>> {
+  ): Promise<Decided<R>> {
     if (this.#closed) throw new ApiError('NOT_CONTROLLER', `node ${this.#options.nodeId} is stopping`)
     if (this.#pendingRequests >= maxPendingRequests && isFromClient(request))
       throw new ApiError(
@@ -260,7 +271,7 @@ export class ClusterQuorum implements NodeQuorum {
     await this.#deps.replica.close()
   }
 
-  async #sendUntilAnswered<R extends ControllerRequest>(pending: PendingRequest<R>): Promise<ControllerResponse<R>> {
+  async #sendUntilAnswered<R extends ControllerRequest>(pending: PendingRequest<R>): Promise<Decided<R>> {
     let attempts = 0
     for (;;) {
       if (this.#mustYield(pending.request)) await this.#deps.turns.next(clientWork)
@@ -281,7 +292,7 @@ export class ClusterQuorum implements NodeQuorum {
           : await this.#requestFromLeader(pending, leader, epoch)
       const finished = await this.#finish(pending, outcome)
       if (finished !== undefined && this.#mustYield(pending.request)) await this.#deps.turns.next(clientWork)
-      if (finished !== undefined) return finished.response
+      if (finished !== undefined) return finished
       if (this.#remainingMs(pending) <= 0 || this.#closed) throw this.#failure(pending)
       // Retry with the next leader, or with the same one after the backoff.
       const [pauseMs, leftMs] = [backoffMs(++attempts, minBackoffMs, maxBackoffMs), this.#remainingMs(pending)]
@@ -296,7 +307,7 @@ export class ClusterQuorum implements NodeQuorum {
   async #sendThrough<R extends ControllerRequest>(
     detour: Detour,
     pending: PendingRequest<R>,
-  ): Promise<ControllerResponse<R> | undefined> {
+  ): Promise<Decided<R> | undefined> {
     const { request, number, earlier } = pending
     const left = this.#remainingMs(pending)
     pending.mayHaveApplied = true
@@ -306,7 +317,7 @@ export class ClusterQuorum implements NodeQuorum {
     if (outcome.kind === 'unknown') pending.request = requestForRetry(request, this.#deps.random)
     if (outcome.kind === 'unknown' || outcome.kind === 'notActive') return undefined
     pending.isFinished = true
-    return responseOf<R>(await this.#correctRetry(pending, outcome))?.response
+    return responseOf<R>(await this.#correctRetry(pending, outcome))
   }
 
   /** Whether a client's request must continue in a later turn. One commit may complete a thousand of them. */
@@ -318,7 +329,7 @@ export class ClusterQuorum implements NodeQuorum {
   async #finish<R extends ControllerRequest>(
     pending: PendingRequest<R>,
     outcome: AttemptOutcome<R>,
-  ): Promise<{ readonly response: ControllerResponse<R> } | undefined> {
+  ): Promise<Decided<R> | undefined> {
     switch (outcome.kind) {
       case 'notActive':
       case 'notSent':
@@ -331,10 +342,12 @@ export class ClusterQuorum implements NodeQuorum {
       default:
     }
     const isShort = pending.request.kind === 'brokerHeartbeat' || this.#deps.replica.stall !== undefined
-    await this.#waitForReplay(
-      outcome.endOffset,
-      isShort ? Math.min(this.#remainingMs(pending), shortReplayMs) : this.#remainingMs(pending),
-    )
+    // A timeout is not an error, because the effect is committed.
+    if (this.image.endOffset < outcome.endOffset)
+      await this.whenApplied(
+        outcome.endOffset,
+        Math.min(this.#remainingMs(pending), isShort ? shortReplayMs : Infinity),
+      )
     return responseOf<R>(pending.mayHaveApplied ? await this.#correctRetry(pending, outcome) : outcome)
   }
 
@@ -425,22 +438,6 @@ export class ClusterQuorum implements NodeQuorum {
     })
   }
 
-  /**
-   * Waits until this node has replayed the effect of a request. A timeout is not an error, because the effect is
-   * committed.
-   */
-  async #waitForReplay(endOffset: number, limitMs: Millis): Promise<void> {
-    const { replica } = this.#deps
-    if (replica.image.endOffset >= endOffset) return
-    const { done, cancel } = replica.replayed(endOffset)
-    // `done` rejects only if the replica closes.
-    await this.#withTimeout(
-      limitMs,
-      done.catch(() => undefined),
-    )
-    cancel()
-  }
-
   #failure({ mayHaveApplied, why }: PendingRequest<ControllerRequest>): ApiError {
     const { nodeId } = this.#options
     const { isDiskFull } = this.#deps.replica
@@ -459,10 +456,10 @@ export class ClusterQuorum implements NodeQuorum {
 }
 
 /** Returns the response of a final outcome. Throws ApiError for a rejection. */
-function responseOf<R extends ControllerRequest>(
-  outcome: RequestOutcome,
-): { readonly response: ControllerResponse<R> } | undefined {
+function responseOf<R extends ControllerRequest>(outcome: RequestOutcome): Decided<R> | undefined {
   if (outcome.kind === 'refused') throw outcome.error
   // TypeScript cannot correlate the kind of the request with the type of the response.
-  return outcome.kind === 'answered' ? { response: outcome.response as ControllerResponse<R> } : undefined
+  return outcome.kind === 'answered'
+    ? { response: outcome.response as ControllerResponse<R>, endOffset: outcome.endOffset }
+    : undefined
 }

@@ -46,6 +46,12 @@ export function isForwardedChange(request: ControllerRequest): boolean {
   return isFromClient(request) && !isQuorumRequest(request) && request.kind !== 'challengeLeader'
 }
 
+/** Whether a request may change the metadata. */
+export function mayChangeMetadata(request: ControllerRequest): boolean {
+  if ('validateOnly' in request && request.validateOnly) return false
+  return !['describeQuorum', 'countChanges', 'listForks', 'listFaults'].includes(request.kind)
+}
+
 /** Returns the broker from which a request takes leaderships because of a fault, if there is one. */
 export function faultyBrokerOf(request: ControllerRequest): NodeId | undefined {
   const { kind } = request

@@ -17,6 +17,12 @@ export interface HistoryEntry {
 /** Called after committed records are replayed. If it returns a promise, the next records wait for that promise. */
 export type MetadataListener = (delta: MetadataDelta, image: MetadataImage) => unknown
 
+/** The controller's response, and the end of the metadata that includes its effect. */
+export interface Decided<R extends ControllerRequest> {
+  readonly response: ControllerResponse<R>
+  readonly endOffset: Offset
+}
+
 /** The quorum as this node sees it. */
 export interface LocalQuorumStatus {
   readonly role: 'leader' | 'follower' | 'candidate' | 'observer' | 'unattached' | 'resigned'

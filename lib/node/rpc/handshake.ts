@@ -46,6 +46,8 @@ const hello = message({
   services: [13, list(uint32)],
   /** Whether the sender supports store format 4. */
   hasSegmentFiles: [14, bool],
+  /** Whether the sender supports streams groups. */
+  hasStreamsGroups: [15, bool],
 })
 export const helloCodec = messageCodec(hello)
 
@@ -125,6 +127,7 @@ export function encodeHello(
     history: local.historyCheck?.own(),
     channel,
     hasShareGroups: true,
+    hasStreamsGroups: true,
     hasSegmentFiles: true,
     services,
   })
@@ -150,8 +153,16 @@ export function decodeHello(bytes: Uint8Array): Hello | undefined {
     oldestVersion >= 1 &&
     newestVersion >= oldestVersion
   if (!isValid) return undefined
-  const { hasShareGroups, hasSegmentFiles } = fields
-  const peer = { nodeId, directoryId, incarnationId, metadataVersion, hasShareGroups, hasSegmentFiles }
+  const { hasShareGroups, hasStreamsGroups, hasSegmentFiles } = fields
+  const peer = {
+    nodeId,
+    directoryId,
+    incarnationId,
+    metadataVersion,
+    hasShareGroups,
+    hasStreamsGroups,
+    hasSegmentFiles,
+  }
   return {
     oldestVersion,
     newestVersion,

@@ -38,6 +38,7 @@ const serviceNumbers: Readonly<Record<PeerService, number>> = {
   repair: 7,
   diagnostics: 9,
   relay: 10,
+  applied: 11,
 }
 const servicesByNumber = new Map(
   (Object.keys(serviceNumbers) as PeerService[]).map((service) => [serviceNumbers[service], service]),

@@ -67,7 +67,10 @@ export interface Services {
   readonly nodeId: NodeId
   readonly clusterId: Uuid
   readonly config: BrokerConfig
+  /** A change that is requested here returns once every healthy broker has applied it. */
   readonly quorum: Quorum
+  /** Catches up with the active controller, and returns whether this broker has replayed its changes. */
+  readonly confirmMetadata: (timeoutMs: Millis) => Promise<boolean>
   readonly broker: Broker
   readonly fetchSessions: FetchSessions
   /** Returns the tracked activity of a group and of the given clients. */

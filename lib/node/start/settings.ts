@@ -15,6 +15,7 @@ import type { TransactionSettings } from '../coordinator/transactions/shard-type
 import { configKey, type MetadataImage } from '../metadata/image.ts'
 import type { NodeLimits } from './types.ts'
 import type { NodeBudget } from './budget.ts'
+import { streamsSettings } from './streams-settings.ts'
 
 /**
  * Returns a function that applies the dynamic configs to the node's config. The result is cached until the configs
@@ -231,6 +232,7 @@ export function groupSettings(
       shareSessionTimeoutMs: groupValue('share.session.timeout.ms', own, broker),
       shareHeartbeatIntervalMs: groupValue('share.heartbeat.interval.ms', own, broker),
       shareAssignmentIntervalMs: groupValue('share.assignment.interval.ms', own, broker),
+      streams: streamsSettings(broker, own),
     }
   }
 }
@@ -251,6 +253,7 @@ function settingsOf(config: BrokerConfig): GroupSettings {
     shareHeartbeatIntervalMs: config['group.share.heartbeat.interval.ms'],
     shareAssignmentIntervalMs: config['group.share.assignment.interval.ms'],
     shareMaxSize: config['group.share.max.size'],
+    streams: streamsSettings(config),
     offsetMetadataMaxBytes: config['offset.metadata.max.bytes'],
     offsetsRetentionMs: config['offsets.retention.minutes'] * msPerMinute,
     offsetsRetentionCheckIntervalMs: config['offsets.retention.check.interval.ms'],

@@ -9,6 +9,7 @@ import { leaveGroup } from '../../protocol/schemas/13-leave-group.ts'
 import { endTxn } from '../../protocol/schemas/26-end-txn.ts'
 import { describeTransactions } from '../../protocol/schemas/65-describe-transactions.ts'
 import { consumerGroupHeartbeat } from '../../protocol/schemas/68-consumer-group-heartbeat.ts'
+import { streamsGroupHeartbeat } from '../../protocol/schemas/88-streams-group-heartbeat.ts'
 import { shareGroupHeartbeat } from '../../protocol/schemas/76-share-group-heartbeat.ts'
 
 const timeoutMs: Millis = 10_000
@@ -34,7 +35,7 @@ export async function removeMembers(
     await coordinator.requestWithRetry({ api: leaveGroup, input, errorOf }, timeoutMs)
     return
   }
-  const api = type === 'consumer' ? consumerGroupHeartbeat : shareGroupHeartbeat
+  const api = { consumer: consumerGroupHeartbeat, share: shareGroupHeartbeat, streams: streamsGroupHeartbeat }[type]
   for (const memberId of memberIds)
     await coordinator.requestWithRetry({ api, input: { groupId, memberId, memberEpoch: -1 }, errorOf }, timeoutMs)
 }

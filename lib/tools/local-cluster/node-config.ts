@@ -36,6 +36,10 @@ export const testSettings: readonly (readonly [key: string, value: string])[] = 
   // Members learn of a rebalance from their next heartbeat, so short intervals make rebalances fast.
   ['group.consumer.heartbeat.interval.ms', '20'],
   ['group.consumer.assignment.interval.ms', '0'],
+  ['group.streams.min.session.timeout.ms', '1'],
+  ['group.streams.min.heartbeat.interval.ms', '1'],
+  ['group.streams.assignment.interval.ms', '0'],
+  ['group.streams.initial.rebalance.delay.ms', '0'],
   // On a single machine, a connection closes only when a node dies.
   ['samsa.broker.disconnect.grace.ms', '10'],
   // A test cluster need not survive a full disk, and writing the reserve file would slow down every start.

@@ -4,12 +4,14 @@
  */
 import { ApiError } from '../../common/errors.ts'
 import type { Millis, NodeId } from '../../common/ids.ts'
+import type { BrokerConfig } from '../../config/resolve.ts'
 import type { RequestOf } from '../../protocol/schema.ts'
 import { joinGroup } from '../../protocol/schemas/11-join-group.ts'
 import { heartbeat } from '../../protocol/schemas/12-heartbeat.ts'
 import { leaveGroup } from '../../protocol/schemas/13-leave-group.ts'
 import { syncGroup } from '../../protocol/schemas/14-sync-group.ts'
 import { consumerGroupHeartbeat } from '../../protocol/schemas/68-consumer-group-heartbeat.ts'
+import { streamsGroupHeartbeat } from '../../protocol/schemas/88-streams-group-heartbeat.ts'
 import type { ApiHandler, RequestContext } from '../../node/server/handler.ts'
 
 type ClassicRequest = RequestOf<typeof heartbeat> & Partial<RequestOf<typeof joinGroup>>
@@ -41,11 +43,11 @@ export class GroupSessions {
   }
 
   /** Wraps a node's API handler to track the requests of group members. */
-  watch(nodeId: NodeId, api: ApiHandler, consumerSessionMs: Millis): ApiHandler {
+  watch(nodeId: NodeId, api: ApiHandler, config: BrokerConfig): ApiHandler {
     const { key } = api.schema
     if (key === leaveGroup.key) this.#leaveApis.set(nodeId, api)
     const isClassic = classicApis.includes(key)
-    if (!isClassic && key !== consumerGroupHeartbeat.key) return api
+    if (!isClassic && key !== consumerGroupHeartbeat.key && key !== streamsGroupHeartbeat.key) return api
     const handle = async (request: unknown, context: RequestContext) => {
       const response = await api.handle(request, context)
       // New members get their id from the response.
@@ -63,7 +65,9 @@ export class GroupSessions {
       } else {
         const last = { ...(request as ConsumerRequest), ...unchanged, memberId, memberEpoch: -1 }
         const leave = async () => api.handle(last, detachedContext(context))
-        this.#members.set(memberId, { ...seen, sessionMs: consumerSessionMs, leave })
+        const sessionMs =
+          config[`group.${key === streamsGroupHeartbeat.key ? 'streams' : 'consumer'}.session.timeout.ms`]
+        this.#members.set(memberId, { ...seen, sessionMs, leave })
       }
       return response
     }
@@ -106,6 +110,7 @@ const unchanged = {
   subscribedTopicRegex: null,
   serverAssignor: null,
   topicPartitions: null,
+  topology: null,
 }
 
 function leaveRequest({ groupId, groupInstanceId }: ClassicRequest, memberId: string): RequestOf<typeof leaveGroup> {

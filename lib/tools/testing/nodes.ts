@@ -266,7 +266,7 @@ export class TestNodes {
       logger: await loggerOf(config),
       onFailure: (error) => process.emitWarning(`Node ${id} of a test cluster failed: ${error.stack ?? error.message}`),
       wrapApi: (api) => {
-        const watched = this.#sessions.watch(id, api, config['group.consumer.session.timeout.ms'])
+        const watched = this.#sessions.watch(id, api, config)
         return withPauses(this.errors.wrap(watched), () => this.#paused.get(id)?.ended)
       },
       agingClockOf: (clock) => {

@@ -8,7 +8,7 @@ import { partitionKey } from '../../client/topic-partition.ts'
 import { backoffMs } from '../../common/backoff.ts'
 import type { ErrorName } from '../../common/errors.ts'
 import { exit, Failure, failureOf } from '../common/failure.ts'
-import { awaitAgreement } from '../../client/admin/broker-agreement.ts'
+import { awaitAgreement, confirmsChangesEverywhere } from '../../client/admin/broker-agreement.ts'
 import { isSameValue } from './config-values.ts'
 import { awaitCurrentMetadata } from './current-metadata.ts'
 import { executeSteps, type FailedStep } from './execution.ts'
@@ -24,6 +24,8 @@ export interface ApplyOptions {
   readonly wait?: boolean | undefined
   /** The URL of a schema registry other than the cluster's. */
   readonly registry?: string | undefined
+  /** Receives a message if the wait for the brokers to agree expires. */
+  readonly warn?: (message: string) => void
 }
 
 /** A plan, with the options from which it can be made again. */
@@ -124,7 +126,8 @@ async function converge(
     else if (now.at - best.at >= timeoutMs) return [...permanent, ...unfinished(plan, failures)]
   }
   const names = declared.map(({ name }) => name)
-  await awaitAgreement(cluster, names, timeoutMs)
+  if (!(await confirmsChangesEverywhere(cluster, timeoutMs)) && !(await awaitAgreement(cluster, names, timeoutMs)))
+    first.options.warn?.('Some brokers still describe the topics differently, and may not enforce the changes yet.')
   return permanent
 }
 

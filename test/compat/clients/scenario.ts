@@ -11,6 +11,7 @@ import { readPartition } from '../../support/topics.ts'
 import { until } from '../../support/waiting.ts'
 import type { Client } from './clients.ts'
 import { ClientProgram, type Command, type PlacedRecord, type Role } from './program.ts'
+import { MixedGroup } from './mixed-group.ts'
 
 const keyCount = 12
 const keyOf = (text: string): string => text.slice(0, text.indexOf(':'))
@@ -50,11 +51,12 @@ export class Scenario {
 
     const first = await this.#start('consume')
     await first.consumed(sent)
-    await first.close()
     assert.deepEqual(byPartition(first.records), stored)
     yield 'consume in a group'
 
-    const consumer = await this.#start('consume')
+    const consumer = await this.#shareWithSamsa(first, stored)
+    yield "share a group with Samsa's consumer"
+
     const later = this.#nextBatch()
     await producer.write('send', later)
     await consumer.consumed(later)
@@ -73,6 +75,24 @@ export class Scenario {
 
   async end(): Promise<void> {
     await Promise.all(this.#programs.map((program) => program.kill()))
+  }
+
+  /** The client leads the group first. It then restarts, so that Samsa's consumer leads. Returns the new program. */
+  async #shareWithSamsa(first: ClientProgram, stored: readonly PlacedRecord[]): Promise<ClientProgram> {
+    await this.#committed(stored)
+    const group = await MixedGroup.join(this.#cluster.addresses.join(), this.#client.name)
+    try {
+      await group.sharedBy(2)
+      await group.deleteUnusedOffset()
+      await first.close()
+      await group.sharedBy(1)
+      const second = await this.#start('consume')
+      await group.sharedBy(2)
+      await group.leave()
+      return second
+    } finally {
+      await group.close()
+    }
   }
 
   async #transactions(consumer: ClientProgram): Promise<void> {

@@ -13,9 +13,8 @@ export interface Explanation {
 
 export const explanations: readonly Explanation[] = [
   { row: 'Kerberos and delegation tokens', step: /ApiVersions/, field: /^apiKeys\[(38|39|40|41)\]/ },
-  { row: 'streams groups (KIP-1071)', step: /ApiVersions/, field: /^apiKeys\[(88|89|93)\]/ },
   { row: 'UnregisterController', step: /ApiVersions/, field: /^apiKeys\[94\]/ },
-  { row: 'feature levels', step: /ApiVersions/, field: /Features\[(metadata|kraft|streams)\.version\]/ },
+  { row: 'feature levels', step: /ApiVersions/, field: /Features\[(metadata|kraft|samsa\.store)\.version\]/ },
   // The sample asks for Samsa's metadata.version, which is a downgrade for Kafka.
   { row: 'feature levels', step: /UpdateFeatures/, field: /^(errorCode|errorMessage|results)/ },
   // Kafka runs with static voters, which is kraft.version 0.
@@ -23,8 +22,20 @@ export const explanations: readonly Explanation[] = [
   { row: 'feature levels', step: /DescribeQuorum/, field: /replicaDirectoryId$/, kafka: /no id/ },
   { row: 'offsets of the metadata log', step: /DescribeQuorum/, field: /(highWatermark|logEndOffset)$/ },
   { row: 'first leader epoch of a partition', step: /./, field: /\]\.leaderEpoch$/, samsa: /^\d+$/, kafka: /^0$/ },
-  { row: 'wording of messages', step: /./, field: /(rrorMessage|documentation)$/, samsa: /^"/, kafka: /^"/ },
+  {
+    row: 'wording of messages',
+    step: /./,
+    field: /(rrorMessage|documentation|statusDetail)$/,
+    samsa: /^"/,
+    kafka: /^"/,
+  },
   { row: 'wording of messages', step: /delete while active/, field: /errorMessage$/, samsa: /^"/, kafka: /^null$/ },
+  { row: 'heartbeat interval of a streams group', step: /^streams/, field: /^heartbeatIntervalMs$/, samsa: /^500$/ },
+  {
+    row: 'assignment epoch of an empty consumer or streams group',
+    step: /describe when empty/,
+    field: /assignmentEpoch$/,
+  },
   { row: 'first assignment in a share group', step: /ShareGroupHeartbeat/, field: /^assignment/ },
   {
     row: 'unused fields of share responses',

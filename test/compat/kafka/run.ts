@@ -13,6 +13,7 @@ import { explains, explanations } from './explanations.ts'
 import { classicGroups, consumerGroups, shareGroups } from './groups.ts'
 import { explicitTransactions, idempotence, invalidRecords, records, transactions } from './records.ts'
 import { isSuccess, Session } from './session.ts'
+import { streamsGroups, streamsTopologies } from './streams-groups.ts'
 import { configs, topics } from './topics.ts'
 
 const scenarios = {
@@ -27,6 +28,8 @@ const scenarios = {
   classicGroups,
   consumerGroups,
   shareGroups,
+  streamsGroups,
+  streamsTopologies,
 }
 
 /** Internal topics that fit on one node, and groups that do not wait for more members. */
@@ -40,6 +43,10 @@ const set = {
   'share.coordinator.state.topic.replication.factor': '1',
   'share.coordinator.state.topic.min.isr': '1',
   'group.initial.rebalance.delay.ms': '0',
+  'group.streams.initial.rebalance.delay.ms': '0',
+  'group.streams.assignment.interval.ms': '0',
+  // Samsa's test clusters keep their records, so Kafka must describe the same retention.
+  'log.retention.ms': '-1',
   'log.segment.delete.delay.ms': '250',
 }
 

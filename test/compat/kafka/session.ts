@@ -80,6 +80,11 @@ export class Session {
     this.alias(topic.topicId, `id of ${name}`)
     const request = { replicaId: -1, topics: [{ name, partitions: [{ partitionIndex: 0, timestamp: -1 }] }] }
     await until(`${name} has a leader`, async () => isSuccess(await this.request(schemas.listOffsets, 6, request)))
+    // Kafka informs its coordinators later, but before it applies the next change.
+    const mark = `${name}.mark`
+    await createTopic(await this.#connection(), mark, 1, [])
+    const marked = { ...request, topics: [{ ...request.topics[0], name: mark }] }
+    await until(`${mark} has a leader`, async () => isSuccess(await this.request(schemas.listOffsets, 6, marked)))
     return topic
   }
 

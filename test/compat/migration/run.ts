@@ -123,7 +123,7 @@ async function migrate() {
     .map(({ name }) => name)
     .filter((name) => name.startsWith('digits-'))
   await cutOver(['copied', 'counts', ...internal], () => streams[0].stop().then(() => groupsAreReady('digits')))
-  streams.push(await apps.streams(to, 'classic'))
+  streams.push(await apps.streams(to, 'streams'))
   await streams[1].printed('counted')
   await cutOver(['events'], () => producers[0].stop())
   producers.push(await apps.producer(to, 2))

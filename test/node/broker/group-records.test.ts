@@ -5,7 +5,7 @@
 import { deepStrictEqual } from 'node:assert'
 import t from 'tap'
 import { zeroUuid } from '../../../lib/common/ids.ts'
-import { consumerProtocol } from '../../../lib/node/broker/groups/consumer-protocol.ts'
+import { consumerProtocol } from '../../../lib/protocol/consumer-protocol.ts'
 import { decodeRecord, encodeRecord } from '../../../lib/node/broker/groups/record-codec.ts'
 import { hasStorableTexts } from '../../../lib/node/broker/groups/request-limits.ts'
 import type {
@@ -413,17 +413,16 @@ t.test('the subscriptions and assignments of classic group members are decoded a
     { ...plain, version: 3, generationId: 5 },
     'newer',
   )
-  for (const text of [
-    '',
-    '00',
-    'ffff 00000000',
-    '0000 7fffffff',
-    '0000 00000001 0005 61',
-    '0000 00000000 7fffffff',
-    '0001 00000000 ffffffff 7fffffff',
-  ]) {
+  for (const text of ['', '00', 'ffff 00000000', '0000 7fffffff', '0000 00000001 0005 61']) {
     t.equal(consumerProtocol.readSubscription(hex(text)), undefined, text)
   }
+  for (const version of [0, 1, 2, 3])
+    for (const rest of ['', 'ffffffff', '7fffffff', 'ffffffff 7fffffff', 'ffffffff 00000000']) {
+      const short = `000${version} 00000001 0001 61 ${rest}`
+      t.strictSame(consumerProtocol.readSubscription(hex(short)), { ...plain, version }, short)
+    }
+  const withoutUserData = hex('0001 00000001 0001 61 00000002 00000000 00000003')
+  t.strictSame(consumerProtocol.readAssignment(withoutUserData), owned.ownedPartitions)
   const assignment = hex('0001 00000001 0001 61 00000002 00000000 00000003 ffffffff')
   t.strictSame(consumerProtocol.readAssignment(assignment), owned.ownedPartitions)
   t.equal(consumerProtocol.writeAssignment(owned.ownedPartitions, 1).toString('hex'), assignment.toString('hex'))

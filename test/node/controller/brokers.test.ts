@@ -360,6 +360,7 @@ t.test(
     t.strictSame(complete(activationRecords(fresh.image, config)), [
       ...features,
       { type: 'featureLevel', name: 'share.version', level: 2 },
+      { type: 'featureLevel', name: 'streams.version', level: 1 },
       { type: 'featureLevel', name: 'samsa.store.version', level: 1 },
       floor,
     ])

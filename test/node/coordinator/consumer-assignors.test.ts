@@ -1,6 +1,10 @@
 /** The server-side assignors must be valid, balanced and sticky for random groups, and fast for large groups. */
 import t from 'tap'
-import { type PartitionSet, noPartitions, sizeOf } from '../../../lib/node/coordinator/groups/consumer/partition-set.ts'
+import {
+  type PartitionSet,
+  noPartitions,
+  sizeOf,
+} from '../../../lib/node/coordinator/groups/reconciliation/partition-set.ts'
 import type {
   AssignorMember,
   Assignor,

@@ -1,6 +1,6 @@
 /** A shard with a simulated clock and simulated topics, and helpers that send consumer requests to it. */
 import type { NamedPartitions } from '../../../lib/common/ids.ts'
-import { consumerProtocol } from '../../../lib/node/broker/groups/consumer-protocol.ts'
+import { consumerProtocol } from '../../../lib/protocol/consumer-protocol.ts'
 import { createMatchTopics } from '../../../lib/node/broker/groups/match-topics.ts'
 import type { CoordinatorRecord, TopicPartitions } from '../../../lib/node/coordinator/groups/records.ts'
 import type {

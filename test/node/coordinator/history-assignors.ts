@@ -1,5 +1,5 @@
 /** The balanced, sticky assignor that classic group leaders use in random histories. */
-import type { Subscription } from '../../../lib/node/coordinator/groups/shard-types.ts'
+import type { Subscription } from '../../../lib/protocol/consumer-protocol.ts'
 import type { Place } from './history-member.ts'
 
 /**

@@ -1,5 +1,5 @@
 /** Members of the classic protocol in random histories, with eager or cooperative rebalances. */
-import { consumerProtocol } from '../../../lib/node/broker/groups/consumer-protocol.ts'
+import { consumerProtocol } from '../../../lib/protocol/consumer-protocol.ts'
 import type { JoinGroupResponse, SyncGroupResponse } from '../../../lib/node/coordinator/groups/requests.ts'
 import { assign, type Assignor } from './history-assignors.ts'
 import { HistoryMember, type MemberOptions, type Place, placeOf, unexpected } from './history-member.ts'

@@ -5,7 +5,7 @@ import type { OffsetCommitPartition, OffsetCommitRequest } from '../../../lib/no
 import { encodeRecords } from '../../../lib/node/broker/shards/pending-batch.ts'
 import { groupFormat } from '../../../lib/node/broker/groups/group-format.ts'
 import { decodeRecord } from '../../../lib/node/broker/groups/record-codec.ts'
-import { consumerProtocol } from '../../../lib/node/broker/groups/consumer-protocol.ts'
+import { consumerProtocol } from '../../../lib/protocol/consumer-protocol.ts'
 import { assertMatch, between } from '../../support/assertions.ts'
 import { collectGarbage } from '../../support/memory.ts'
 import { range } from '../../support/range.ts'

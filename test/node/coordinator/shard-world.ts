@@ -3,7 +3,7 @@
  * and that each request gets at most one response.
  */
 import { deepStrictEqual } from 'node:assert'
-import { consumerProtocol } from '../../../lib/node/broker/groups/consumer-protocol.ts'
+import { consumerProtocol } from '../../../lib/protocol/consumer-protocol.ts'
 import { createMatchTopics } from '../../../lib/node/broker/groups/match-topics.ts'
 import type { RecordBytes } from '../../../lib/node/broker/shards/record-format.ts'
 import { decodeRecord, encodeRecord } from '../../../lib/node/broker/groups/record-codec.ts'
@@ -43,6 +43,15 @@ export const defaultSettings: GroupSettings = {
   shareHeartbeatIntervalMs: 5000,
   shareAssignmentIntervalMs: 1000,
   shareMaxSize: 200,
+  streams: {
+    sessionTimeoutMs: 45_000,
+    heartbeatIntervalMs: 5000,
+    assignmentIntervalMs: 1000,
+    initialRebalanceDelayMs: 3000,
+    maxSize: 2147483647,
+    standbyReplicas: 0,
+    rackAwareTags: [],
+  },
   offsetMetadataMaxBytes: 4096,
   offsetsRetentionMs: 10_080 * 60_000,
   offsetsRetentionCheckIntervalMs: 600_000,

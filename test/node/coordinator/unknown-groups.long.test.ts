@@ -1,6 +1,6 @@
 /** The memory used by requests to groups with random, unused ids, of which clients can send any number. */
 import t from 'tap'
-import { consumerProtocol } from '../../../lib/node/broker/groups/consumer-protocol.ts'
+import { consumerProtocol } from '../../../lib/protocol/consumer-protocol.ts'
 import { zeroUuid } from '../../../lib/common/ids.ts'
 import type { GroupRequest, RequestKind } from '../../../lib/node/coordinator/groups/requests.ts'
 import { createShard } from '../../../lib/node/coordinator/groups/shard.ts'

@@ -88,6 +88,16 @@ t.test('share groups can be enabled only after all nodes are upgraded, and then 
   t.end()
 })
 
+t.test('streams groups can be enabled only after all nodes are upgraded', async (t) => {
+  const versions = new NodeVersions(1)
+  const image = after(emptyImage, broker(1), broker(2))
+  const enable: MetadataRecord = { type: 'featureLevel', name: 'streams.version', level: 1 }
+  versions.connected({ ...peer(2, 3), hasStreamsGroups: false })
+  assertThrows(t, () => versions.require([enable], image), { message: /node 2 does not support streams groups/ })
+  versions.connected({ ...peer(2, 3), hasStreamsGroups: true })
+  t.doesNotThrow(() => versions.require([enable], image))
+})
+
 t.test('the store upgrade can be finalized only after all nodes are upgraded', (t) => {
   const versions = new NodeVersions(1)
   const image = after(emptyImage, broker(1), broker(2, true))

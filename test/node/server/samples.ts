@@ -5,6 +5,7 @@ import { advertised, apis } from '../../../lib/protocol/apis.ts'
 import type { ApiSchema, RequestInput } from '../../../lib/protocol/schema.ts'
 import * as schemas from '../../../lib/protocol/schemas/index.ts'
 import { batchOf, type Topic } from './node.ts'
+import { reading, streamsJoin } from '../../support/topologies.ts'
 
 /** Sends requests, either over a connection or directly to a node. */
 export interface Requests {
@@ -442,6 +443,10 @@ export const samples: readonly Sample[] = [
       results: [{ partitions: [{ partition: 0 }] }],
     }),
   ),
+  sample(schemas.streamsGroupHeartbeat, ({ name }) => streamsJoin(name, 'm', reading(name)), { errorCode: 0 }),
+  sample(schemas.streamsGroupDescribe, ({ name }) => ({ groupIds: [name], includeAuthorizedOperations: false }), {
+    groups: [{ errorCode: errorCode('GROUP_ID_NOT_FOUND') }],
+  }),
   sample(schemas.describeShareGroupOffsets, ({ name }) => ({ groups: [{ groupId: name, topics: null }] }), {
     groups: [{ errorCode: 0, topics: [] }],
   }),
@@ -457,5 +462,15 @@ export const samples: readonly Sample[] = [
     schemas.deleteShareGroupOffsets,
     ({ name }) => ({ groupId: name, topics: [{ topicName: name }] }),
     unknownGroup,
+  ),
+  sample(
+    schemas.streamsGroupTopologyDescriptionUpdate,
+    ({ name }) => ({
+      groupId: name,
+      memberId: 'm',
+      topologyEpoch: 0,
+      topologyDescription: { subtopologies: [], globalStores: [] },
+    }),
+    { errorCode: errorCode('UNSUPPORTED_VERSION') },
   ),
 ]

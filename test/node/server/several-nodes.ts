@@ -266,6 +266,7 @@ export class NodeOfSeveral {
       clusterId: 'cluster-AAAAAAAAAAAAAA',
       config: configOf({ listeners: 'PLAINTEXT://127.0.0.1:9092', ...configs }),
       quorum: this.quorum,
+      confirmMetadata: () => this.quorum.request({ kind: 'deleteTopics', topicIds: [] }).then(() => true),
       broker: elsewhere(this.replicas, this.groups, this.transactions),
       fetchSessions: new FetchSessions(100, 1000, { below: () => 7, uuid: () => this.#uuid() }),
       groupActivity: new GroupActivity(systemClock, silentLogger),

@@ -13,6 +13,7 @@ import { flapping, rejoining, restartLoop, scheduledJob } from './restarts.ts'
 import type { Rule } from './rule.ts'
 import { deadMember, neverCommits, noMembers, notCommitting, stuckRebalance, tooEarly, unassigned } from './stuck.ts'
 import { backlog, idleMembers, throttled, withQuota } from './throughput.ts'
+import { notReady, onceReady } from './topology.ts'
 import {
   abortedTransactions,
   heldOffsets,
@@ -31,6 +32,7 @@ export const rules: readonly (readonly Rule[])[] = [
   [heldOffsets],
   [noLeader],
   [notAllowed],
+  [notReady],
   [unsubscribedTopic],
   [beyondEnd],
   [recordsRemoved, retentionTooShort],
@@ -48,6 +50,6 @@ export const rules: readonly (readonly Rule[])[] = [
   [neverCommits],
   [withQuota(notCommitting)],
   [withQuota(backlog)],
-  [noSuchTopic, nothingToRead, mayHaveBegunAtEnd],
-  [idleMembers],
+  [noSuchTopic, nothingToRead, mayHaveBegunAtEnd].map(onceReady),
+  [onceReady(idleMembers)],
 ]

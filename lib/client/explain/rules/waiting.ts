@@ -204,7 +204,7 @@ export const nothingToRead: Rule = (group) => {
           2,
         )
   const facts = { cause: 'undetermined', health: 'uncertain', isProvisional: state !== 'Stable' } as const
-  if (protocolType !== 'consumer')
+  if (protocolType !== 'consumer' && protocolType !== 'streams')
     return {
       ...facts,
       sentences: [`${name} is not a group of consumers, so it has no lag to explain.`],

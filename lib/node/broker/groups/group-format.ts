@@ -11,6 +11,7 @@ const readRequests: ReadonlySet<RequestKind> = new Set<RequestKind>([
   'describeGroup',
   'describeConsumerGroup',
   'describeShareGroup',
+  'describeStreamsGroup',
   'shareStateCreated',
 ])
 

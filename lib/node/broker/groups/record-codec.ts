@@ -10,6 +10,7 @@ import type {
   GroupMetadata,
   ShareGroupRecord,
   StoredClassicMember,
+  StreamsGroupRecord,
   TopicPartitions,
   CommittedOffset,
 } from '../../coordinator/groups/records.ts'
@@ -39,6 +40,7 @@ import {
 } from '../../../protocol/share-records.ts'
 import { encodePrefixed, readVersioned } from '../../../protocol/prefixed-message.ts'
 import type { ReadRecord, RecordBytes } from '../shards/record-format.ts'
+import { decodeStreamsRecord, encodeStreamsRecord, isStreamsRecord } from './streams-record-codec.ts'
 
 /** Longest string, in UTF-8 bytes, that keys and non-flexible values can hold. */
 export const maxTextBytes = 0x7fff
@@ -65,10 +67,11 @@ const states = ['stable', 'unrevokedPartitions', 'unreleasedPartitions'] as cons
  * Encodes a record. Throws AssertionError for a string above `maxTextBytes`, but such requests are rejected earlier.
  */
 export function encodeRecord(record: CoordinatorRecord): RecordBytes {
+  if (isStreamsRecord(record)) return encodeStreamsRecord(record)
   return { key: encodeKey(record), value: encodeValue(record) }
 }
 
-function encodeKey(record: CoordinatorRecord): Buffer {
+function encodeKey(record: Exclude<CoordinatorRecord, StreamsGroupRecord>): Buffer {
   const type = types[record.kind]
   switch (record.kind) {
     case 'offsetCommit':
@@ -97,7 +100,7 @@ function encodeKey(record: CoordinatorRecord): Buffer {
   }
 }
 
-function encodeValue(record: CoordinatorRecord): Buffer | null {
+function encodeValue(record: Exclude<CoordinatorRecord, StreamsGroupRecord>): Buffer | null {
   if (record.value === null) return null
   switch (record.kind) {
     case 'offsetCommit': {
@@ -223,7 +226,7 @@ function decode(type: number, key: Reader, value: Buffer | null): CoordinatorRec
       }
     }
     default:
-      return decodeShareRecord(type, key, value)
+      return decodeShareRecord(type, key, value) ?? decodeStreamsRecord(type, key, value)
   }
 }
 

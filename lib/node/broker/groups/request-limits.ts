@@ -29,6 +29,9 @@ export function minStoredBytes(request: GroupRequest): number {
       )
     case 'shareHeartbeat':
       return (request.rackId?.length ?? 0) + sum(request.subscribedTopicNames ?? [], (name) => name.length)
+    // The coordinator checks the exact size of a topology.
+    case 'streamsHeartbeat':
+    case 'describeStreamsGroup':
     case 'shareStateCreated':
     case 'describeShareGroup':
     case 'addSharePartitions':

@@ -10,7 +10,7 @@ export interface RecordBytes {
 /** Result of decoding a record. */
 export type ReadRecord<Rec> =
   | { readonly kind: 'record'; readonly record: Rec }
-  /** A type that Samsa does not support, such as the records of streams groups. */
+  /** A type that Samsa does not support. */
   | { readonly kind: 'other'; readonly type: number }
   /** The record is not valid for its type. */
   | { readonly kind: 'damaged'; readonly why: string }

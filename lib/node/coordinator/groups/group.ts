@@ -5,6 +5,7 @@ import type { CoordinatorRecord } from './records.ts'
 
 /** A partition that an offset is committed for. */
 export interface CommittedPartition {
+  readonly topic: string
   readonly topicId: TopicId
   readonly partition: number
 }

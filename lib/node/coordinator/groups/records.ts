@@ -166,7 +166,7 @@ export interface KnownTopic extends TopicPartitions {
 /** The partitions from which a member of a share group fetches. */
 export type ShareAssignment = Pick<CurrentAssignment, 'memberEpoch' | 'previousMemberEpoch' | 'assigned'>
 
-interface ShareRecord<Kind extends string, Value> {
+interface GroupRecord<Kind extends string, Value> {
   readonly kind: Kind
   readonly groupId: string
   readonly value: Value | null
@@ -174,10 +174,70 @@ interface ShareRecord<Kind extends string, Value> {
 
 /** Records of share groups (KIP-932), with the key versions 11, 10, 14 and 15. */
 export type ShareGroupRecord =
-  | ShareRecord<'shareGroup', { readonly epoch: number; readonly metadataHash: bigint }>
-  | (ShareRecord<'shareMember', ShareMember> & { readonly memberId: string })
-  | (ShareRecord<'shareAssignment', ShareAssignment> & { readonly memberId: string })
-  | ShareRecord<'sharePartitions', { readonly topics: readonly KnownTopic[] }>
+  | GroupRecord<'shareGroup', { readonly epoch: number; readonly metadataHash: bigint }>
+  | (GroupRecord<'shareMember', ShareMember> & { readonly memberId: string })
+  | (GroupRecord<'shareAssignment', ShareAssignment> & { readonly memberId: string })
+  | GroupRecord<'sharePartitions', { readonly topics: readonly KnownTopic[] }>
 
-/** All supported records. The loader skips other records, such as the records of streams groups. */
-export type CoordinatorRecord = OffsetCommitRecord | GroupMetadataRecord | ConsumerGroupRecord | ShareGroupRecord
+/** A topic config or a client tag. */
+export interface KeyValue {
+  readonly key: string
+  readonly value: string
+}
+
+/** A repartition topic or a changelog. A count of 0 means that the coordinator derives it, or uses the default. */
+export interface InternalTopic {
+  readonly name: string
+  readonly partitions: number
+  readonly replicationFactor: number
+  readonly topicConfigs: readonly KeyValue[]
+}
+
+/** A part of a Kafka Streams application, which has one task for each partition of its widest input. */
+export interface Subtopology {
+  readonly subtopologyId: string
+  readonly sourceTopics: readonly string[]
+  readonly sourceTopicRegex: readonly string[]
+  readonly stateChangelogTopics: readonly InternalTopic[]
+  readonly repartitionSinkTopics: readonly string[]
+  readonly repartitionSourceTopics: readonly InternalTopic[]
+  /** The sets of inputs that must have equal partition counts, as indexes into the lists of the same names. */
+  readonly copartitionGroups: readonly Readonly<
+    Record<'sourceTopics' | 'sourceTopicRegex' | 'repartitionSourceTopics', readonly number[]>
+  >[]
+}
+
+/** The topics that a Kafka Streams application reads, and its internal topics. */
+export interface Topology {
+  readonly epoch: number
+  readonly subtopologies: readonly Subtopology[]
+}
+
+/** A member of a streams group, which is one thread of an application's process. */
+export interface StreamsMember extends Pick<
+  ConsumerMember,
+  'instanceId' | 'rackId' | 'clientId' | 'clientHost' | 'rebalanceTimeoutMs'
+> {
+  readonly topologyEpoch: number
+  readonly processId: string
+  /** The address for interactive queries. */
+  readonly userEndpoint: { readonly host: string; readonly port: number } | null
+  readonly clientTags: readonly KeyValue[]
+}
+
+/** Records of streams groups (KIP-1071). Their assignments are sets of tasks; see streams/tasks.ts. */
+export type StreamsGroupRecord =
+  | GroupRecord<'streamsGroup', ConsumerGroupMetadataRecord['value']>
+  | GroupRecord<'streamsTopology', Topology>
+  | GroupRecord<'streamsTargetEpoch', TargetAssignmentRecord['value']>
+  | (GroupRecord<'streamsMember', StreamsMember> & { readonly memberId: string })
+  | (GroupRecord<'streamsTarget', TargetAssignmentMemberRecord['value']> & { readonly memberId: string })
+  | (GroupRecord<'streamsAssignment', CurrentAssignment> & { readonly memberId: string })
+
+/** All supported records. The loader skips other records. */
+export type CoordinatorRecord =
+  | OffsetCommitRecord
+  | GroupMetadataRecord
+  | ConsumerGroupRecord
+  | ShareGroupRecord
+  | StreamsGroupRecord

@@ -1,7 +1,7 @@
 /**
  * The groups of a shard. group.ts defines the common interface, and type-specific code switches on `kind`:
  *
- *   switch (group.kind) { case 'classic': …; case 'consumer': …; case 'share': … }
+ *   switch (group.kind) { case 'classic': …; case 'consumer': …; case 'share': …; case 'streams': … }
  *
  * Offsets are stored by group id, separately from the groups (offsets/store.ts). A simple group, which has only
  * offsets, is a classic group without a protocol type. A group is registered from its first member or offset until its
@@ -10,9 +10,10 @@
 import { ClassicGroup } from './classic/group.ts'
 import type { ConsumerGroup } from './consumer/group.ts'
 import type { ShareGroup } from './share/group.ts'
+import type { StreamsGroup } from './streams/group.ts'
 
 /** A group of any type. */
-export type Group = ClassicGroup | ConsumerGroup | ShareGroup
+export type Group = ClassicGroup | ConsumerGroup | ShareGroup | StreamsGroup
 
 /** The groups of one shard, keyed by group id. */
 export class GroupRegistry {

@@ -15,7 +15,9 @@ import type { describeGroups } from '../../../protocol/schemas/15-describe-group
 import type { txnOffsetCommit } from '../../../protocol/schemas/28-txn-offset-commit.ts'
 import type { consumerGroupHeartbeat } from '../../../protocol/schemas/68-consumer-group-heartbeat.ts'
 import type { consumerGroupDescribe } from '../../../protocol/schemas/69-consumer-group-describe.ts'
-import type { TopicPartitions } from './records.ts'
+import type { streamsGroupHeartbeat } from '../../../protocol/schemas/88-streams-group-heartbeat.ts'
+import type { streamsGroupDescribe } from '../../../protocol/schemas/89-streams-group-describe.ts'
+import type { InternalTopic, TopicPartitions } from './records.ts'
 import type { ShareGroupApis } from './share/requests.ts'
 
 /** The client connection that sent a request. */
@@ -213,6 +215,34 @@ export interface ConsumerGroupDescribeResponse extends Omit<Described<ConsumerGr
   })[]
 }
 
+/** A StreamsGroupHeartbeat request (KIP-1071). Null fields and member epochs are as in a consumer group. */
+export interface StreamsHeartbeatRequest extends Request<typeof streamsGroupHeartbeat> {
+  readonly kind: 'streamsHeartbeat'
+}
+
+/** The response to a request for a streams group that has failed. */
+export interface StreamsFailure {
+  readonly error: Exclude<ErrorName, 'NONE'>
+  readonly errorMessage: string
+}
+
+/** The response to a successful StreamsGroupHeartbeat. An omitted field is unchanged. */
+export interface StreamsHeartbeatResponse extends Partial<Response<typeof streamsGroupHeartbeat>> {
+  readonly error: 'NONE'
+  readonly memberEpoch: number
+  readonly status: NonNullable<Response<typeof streamsGroupHeartbeat>['status']>
+  /** The internal topics that the broker must create. */
+  readonly missingTopics: readonly InternalTopic[]
+}
+
+/** The description of a streams group. */
+export interface StreamsDescription extends Pick<
+  Response<typeof streamsGroupDescribe>['groups'][number],
+  'groupState' | 'groupEpoch' | 'assignmentEpoch' | 'topology' | 'members' | 'assignorName'
+> {
+  readonly error: 'NONE'
+}
+
 /** Maps each request kind to its request and response types. */
 export interface GroupApis extends ShareGroupApis {
   readonly joinGroup: readonly [JoinGroupRequest, JoinGroupResponse]
@@ -227,6 +257,8 @@ export interface GroupApis extends ShareGroupApis {
   readonly deleteGroup: readonly [DeleteGroupRequest, ErrorResponse]
   readonly describeGroup: readonly [DescribeGroupRequest, DescribeGroupResponse]
   readonly describeConsumerGroup: readonly [ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse]
+  readonly streamsHeartbeat: readonly [StreamsHeartbeatRequest, StreamsHeartbeatResponse | StreamsFailure]
+  readonly describeStreamsGroup: readonly [NamedGroup<'describeStreamsGroup'>, StreamsDescription | StreamsFailure]
 }
 
 /** The `kind` of a request. */
@@ -240,7 +272,7 @@ export type GroupResponse<K extends RequestKind = RequestKind> = GroupApis[K][1]
 export interface ListedGroup {
   readonly groupId: string
   readonly protocolType: string
-  /** Wire value: Stable, Empty, PreparingRebalance, CompletingRebalance, Assigning, Reconciling, Dead. */
+  /** Wire value: Stable, Empty, PreparingRebalance, CompletingRebalance, NotReady, Assigning, Reconciling, Dead. */
   readonly state: string
-  readonly type: 'classic' | 'consumer' | 'share'
+  readonly type: 'classic' | 'consumer' | 'share' | 'streams'
 }

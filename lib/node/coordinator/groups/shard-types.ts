@@ -1,5 +1,6 @@
 /** The inputs and outputs of the group coordinator; see ../shard.ts. */
-import type { Millis, NamedPartitions, TopicId, LeaderEpoch } from '../../../common/ids.ts'
+import type { Millis, TopicId, LeaderEpoch } from '../../../common/ids.ts'
+import type { consumerProtocol } from '../../../protocol/consumer-protocol.ts'
 import type { CoordinatorShard, Now, ShardReply, ShardResult } from '../shard.ts'
 import type { CoordinatorRecord } from './records.ts'
 import type { Caller, GroupResponse, GroupRequest, ListedGroup } from './requests.ts'
@@ -63,6 +64,18 @@ export interface ShardContext {
   readonly hasRoomFor?: ((records: readonly CoordinatorRecord[]) => boolean) | undefined
 }
 
+/** The configs that start with `group.streams.`. */
+export interface StreamsSettings {
+  readonly sessionTimeoutMs: Millis
+  readonly heartbeatIntervalMs: Millis
+  readonly assignmentIntervalMs: Millis
+  readonly initialRebalanceDelayMs: Millis
+  readonly maxSize: number
+  readonly standbyReplicas: number
+  /** The client tags in which the copies of a task should differ. */
+  readonly rackAwareTags: readonly string[]
+}
+
 /** Coordinator configs, named as in Kafka but without the `group.` prefix where that is unambiguous. */
 export interface GroupSettings {
   readonly minSessionTimeoutMs: Millis
@@ -80,6 +93,7 @@ export interface GroupSettings {
   readonly shareHeartbeatIntervalMs: Millis
   readonly shareAssignmentIntervalMs: Millis
   readonly shareMaxSize: number
+  readonly streams: StreamsSettings
   readonly offsetMetadataMaxBytes: number
   readonly offsetsRetentionMs: Millis
   readonly offsetsRetentionCheckIntervalMs: Millis
@@ -91,23 +105,7 @@ export interface GroupSettings {
  * Reads and writes the metadata of classic consumers in JoinGroup and SyncGroup. Parsing invalid data returns
  * undefined.
  */
-export interface ConsumerProtocol {
-  readSubscription(metadata: Buffer): Subscription | undefined
-  readAssignment(assignment: Buffer): readonly NamedPartitions[] | undefined
-  writeAssignment(assignment: readonly NamedPartitions[], version: number): Buffer
-  writeSubscription(subscription: Subscription): Buffer
-}
-
-/** A ConsumerProtocolSubscription. `version` is the version in which it was encoded. */
-export interface Subscription {
-  readonly version: number
-  readonly topics: readonly string[]
-  readonly userData: Buffer | null
-  readonly ownedPartitions: readonly NamedPartitions[]
-  /** The member's generation, or -1 if the client did not send it. */
-  readonly generationId: number
-  readonly rackId: string | null
-}
+export type ConsumerProtocol = typeof consumerProtocol
 
 /**
  * Matches topic names against a regular expression in RE2 syntax (KIP-848). Matching takes linear time in the length of

@@ -1,4 +1,4 @@
-/** Implements `Shard` by routing requests and records to classic/, consumer/, share/ and offsets/. */
+/** Implements `Shard` by routing requests and records to classic/, consumer/, share/, streams/ and offsets/. */
 import { maxRecordsOfTimers } from '../step-budget.ts'
 import { assert, unreachable } from '../../../common/assert.ts'
 import type { Millis, ProducerId } from '../../../common/ids.ts'
@@ -16,6 +16,8 @@ import { heartbeatConsumerGroup } from './consumer/heartbeat.ts'
 import { consumerGroupLoaded, replayConsumerRecord } from './consumer/load.ts'
 import { handleShareRequest } from './share/handle.ts'
 import { replayShareRecord, restartSession as restartShareSession } from './share/membership.ts'
+import { handleStreamsRequest } from './streams/handle.ts'
+import { replayStreamsRecord, streamsGroupLoaded } from './streams/membership.ts'
 import { GroupRegistry } from './registry.ts'
 import { commitOffsets, commitPendingOffsets } from './offsets/commit.ts'
 import { fetchOffsets } from './offsets/fetch.ts'
@@ -72,6 +74,9 @@ export function createShard(deps: ShardDeps): Shard {
             case 'share':
               for (const memberId of group.members.keys()) restartShareSession(op, group, memberId)
               break
+            case 'streams':
+              streamsGroupLoaded(op, group)
+              break
             default:
               unreachable(group)
           }
@@ -91,7 +96,7 @@ export function createShard(deps: ShardDeps): Shard {
     metadataChanged: (deletedTopics, context) =>
       run(context, (op) => {
         if (deletedTopics.length > 0) deleteOffsetsOfTopics(op, deletedTopics)
-        // Consumer groups and share groups check for changed topics at each heartbeat.
+        // Consumer, share and streams groups check for changed topics at each heartbeat.
       }),
     list: () =>
       Array.from(state.groups.values(), (group): ListedGroup => ({
@@ -194,6 +199,13 @@ function replay(state: ShardState, record: CoordinatorRecord, producerId?: Produ
     case 'shareAssignment':
     case 'sharePartitions':
       return replayShareRecord(state, record)
+    case 'streamsGroup':
+    case 'streamsTopology':
+    case 'streamsTargetEpoch':
+    case 'streamsMember':
+    case 'streamsTarget':
+    case 'streamsAssignment':
+      return replayStreamsRecord(state, record)
     default:
       return unreachable(record)
   }
@@ -231,6 +243,9 @@ function handle(op: Operation, request: GroupRequest, caller: Caller, token: Tok
     case 'addSharePartitions':
     case 'removeSharePartitions':
       return op.reply(token, handleShareRequest(op, request, caller), 'committed')
+    case 'streamsHeartbeat':
+    case 'describeStreamsGroup':
+      return op.reply(token, handleStreamsRequest(op, request, caller), 'committed')
     default:
       return unreachable(request)
   }

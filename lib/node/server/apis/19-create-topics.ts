@@ -25,41 +25,48 @@ type RequestedTopic = RequestOf<typeof createTopics>['topics'][number]
 export function createTopicsApi(services: Services): ApiHandler {
   return defineApi({
     schema: createTopics,
-    async handle(request, context) {
-      const { validateOnly, timeoutMs } = request
-      const responses: TopicResponse[] = []
-      const allowed: RequestedTopic[] = []
-      const repeated = repeatedIn(request.topics.map(({ name }) => name))
-      for (const name of repeated) responses.push(failure(name, 'INVALID_REQUEST', 'Duplicate topic name.'))
-      for (const topic of request.topics) {
-        if (repeated.has(topic.name)) continue
-        const rejection = checkCreation(topic.name, context)
-        if (rejection === undefined) allowed.push(topic)
-        else responses.push(rejection)
-      }
-      const isAccepted = validateOnly ? undefined : await withinQuota(allowed, services, context)
-      const topicsToCreate: TopicToCreate[] = []
-      for (const [index, topic] of allowed.entries()) {
-        if (isAccepted?.[index] === false)
-          responses.push(failure(topic.name, 'THROTTLING_QUOTA_EXCEEDED', messageOf('THROTTLING_QUOTA_EXCEEDED')))
-        else topicsToCreate.push(toCreate(withDefaults(topic, services), services.random.uuid()))
-      }
-      if (topicsToCreate.length > 0) {
-        const { topics } = await services.quorum.request(
-          { kind: 'createTopics', topics: topicsToCreate, validateOnly },
-          controllerTimeoutOf(timeoutMs),
-        )
-        const byName = new Map(topicsToCreate.map((topic) => [topic.name, topic]))
-        const describe = (created: CreatedTopic): unknown =>
-          responses.push(topicResponse(services, created, byName.get(created.name), context))
-        await services.turns.complete(createTopics.name, forEachStep(topics, describe))
-      }
-      return { topics: responses }
-    },
+    handle: (request, context) => createTopicsFor(services, request, context),
     errorResponse: (request, error, message) => ({
       topics: request.topics.map(({ name }) => failure(name, error, message)),
     }),
   })
+}
+
+/** Creates topics with a client's permissions and quota. Throws ApiError if the controller does not respond. */
+export async function createTopicsFor(
+  services: Services,
+  request: RequestOf<typeof createTopics>,
+  context: RequestContext,
+): Promise<Response> {
+  const { validateOnly, timeoutMs } = request
+  const responses: TopicResponse[] = []
+  const allowed: RequestedTopic[] = []
+  const repeated = repeatedIn(request.topics.map(({ name }) => name))
+  for (const name of repeated) responses.push(failure(name, 'INVALID_REQUEST', 'Duplicate topic name.'))
+  for (const topic of request.topics) {
+    if (repeated.has(topic.name)) continue
+    const rejection = checkCreation(topic.name, context)
+    if (rejection === undefined) allowed.push(topic)
+    else responses.push(rejection)
+  }
+  const isAccepted = validateOnly ? undefined : await withinQuota(allowed, services, context)
+  const topicsToCreate: TopicToCreate[] = []
+  for (const [index, topic] of allowed.entries()) {
+    if (isAccepted?.[index] === false)
+      responses.push(failure(topic.name, 'THROTTLING_QUOTA_EXCEEDED', messageOf('THROTTLING_QUOTA_EXCEEDED')))
+    else topicsToCreate.push(toCreate(withDefaults(topic, services), services.random.uuid()))
+  }
+  if (topicsToCreate.length > 0) {
+    const { topics } = await services.quorum.request(
+      { kind: 'createTopics', topics: topicsToCreate, validateOnly },
+      controllerTimeoutOf(timeoutMs),
+    )
+    const byName = new Map(topicsToCreate.map((topic) => [topic.name, topic]))
+    const describe = (created: CreatedTopic): unknown =>
+      responses.push(topicResponse(services, created, byName.get(created.name), context))
+    await services.turns.complete(createTopics.name, forEachStep(topics, describe))
+  }
+  return { topics: responses }
 }
 
 function checkCreation(name: string, context: RequestContext): TopicResponse | undefined {

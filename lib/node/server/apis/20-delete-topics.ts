@@ -7,7 +7,7 @@
  * v3: the error is TOPIC_DELETION_DISABLED instead of INVALID_REQUEST if `delete.topic.enable` is false.
  * v6: topics can be identified by id.
  */
-import { errorCode, type ErrorName } from '../../../common/errors.ts'
+import { ApiError, errorCode, type ErrorName } from '../../../common/errors.ts'
 import { type TopicId, zeroUuid } from '../../../common/ids.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
@@ -20,6 +20,8 @@ import { messageOf } from './shared/error-messages.ts'
 type Request = RequestOf<typeof deleteTopics>
 type TopicResponse = ResponseInput<typeof deleteTopics>['responses'][number]
 
+const behindMessage = 'This broker has not caught up with the active controller.'
+
 export function deleteTopicsApi(services: Services): ApiHandler {
   const { quorum, config } = services
   return defineApi({
@@ -30,9 +32,9 @@ export function deleteTopicsApi(services: Services): ApiHandler {
         return { responses: referencesOf(request).map(({ name, topicId }) => failure(name, topicId, error)) }
       }
       const timeoutMs = controllerTimeoutOf(request.timeoutMs)
-      // This node may not know a topic that was just created through another node. An empty controller request brings
-      // its metadata up to date.
-      if (!knowsAll(quorum.image, request)) await quorum.request({ kind: 'deleteTopics', topicIds: [] }, timeoutMs)
+      // A broker that is behind may still delete by id, because the controller rejects an id that is outdated.
+      const isConfirmed = await services.confirmMetadata(timeoutMs)
+      if (!isConfirmed && !knowsAll(quorum.image, request)) throw new ApiError('NOT_CONTROLLER', behindMessage)
       const { selected, rejected } = selectTopics(services, request, context)
       const partitions = [...selected.keys()].map((id) => quorum.image.topicsById.get(id)?.partitions.length ?? 0)
       const isAccepted = await context.usage?.change(partitions, context.apiVersion >= 5)
@@ -45,6 +47,10 @@ export function deleteTopicsApi(services: Services): ApiHandler {
       const { topics } = await quorum.request({ kind: 'deleteTopics', topicIds: [...selected.keys()] }, timeoutMs)
       const done = topics.map(({ topicId, failed }): TopicResponse => {
         const reference = selected.get(topicId)
+        if (failed?.error === 'UNKNOWN_TOPIC_ID' && reference?.isNamed === true)
+          return isConfirmed
+            ? failure(reference.name, zeroUuid, 'UNKNOWN_TOPIC_OR_PARTITION')
+            : failure(reference.name, zeroUuid, 'NOT_CONTROLLER', behindMessage)
         if (failed !== undefined) return failure(reference?.name ?? null, topicId, failed.error, failed.message)
         return { name: reference?.name ?? null, topicId, errorCode: 0, errorMessage: null }
       })
@@ -74,7 +80,7 @@ function knowsAll({ topicsById, topicsByName }: MetadataImage, request: Request)
 /** Returns the topics to delete, keyed by id, and the error responses for the other topics. */
 function selectTopics({ quorum }: Services, request: Request, context: RequestContext) {
   const rejected: TopicResponse[] = []
-  const selected = new Map<TopicId, { readonly name: string }>()
+  const selected = new Map<TopicId, { readonly name: string; readonly isNamed: boolean }>()
   const names = new Map<string, number>()
   const ids = new Map<TopicId, number>()
   for (const { name, topicId } of referencesOf(request)) {
@@ -97,7 +103,7 @@ function selectTopics({ quorum }: Services, request: Request, context: RequestCo
       rejected.push(
         failure(isAllowed('describe', topic.name) ? topic.name : null, topicId, 'TOPIC_AUTHORIZATION_FAILED'),
       )
-    else selected.set(topicId, { name: topic.name })
+    else selected.set(topicId, { name: topic.name, isNamed: false })
   }
   for (const [name, times] of names) {
     const topic = quorum.image.topicsByName.get(name)
@@ -114,7 +120,7 @@ function selectTopics({ quorum }: Services, request: Request, context: RequestCo
           'The provided topic name maps to an ID that was already supplied.',
         ),
       )
-    } else selected.set(topic.topicId, { name })
+    } else selected.set(topic.topicId, { name, isNamed: true })
   }
   return { selected, rejected }
 }

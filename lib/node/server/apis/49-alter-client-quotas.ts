@@ -1,5 +1,6 @@
 /** AlterClientQuotas (49), versions 0–1 (KIP-546): changes the quotas of each entity separately. */
 import { errorCode } from '../../../common/errors.ts'
+import { byCodeUnits } from '../../../common/lists.ts'
 import type { ItemError } from '../../controller/item-error.ts'
 import type { QuotaChange } from '../../controller/security-requests.ts'
 import type { RequestOf } from '../../../protocol/schema.ts'
@@ -51,6 +52,8 @@ function changesOf({ entity: fields, ops }: Entry): {
   }
 }
 
-function entryResponse({ entity }: Entry, failed: ItemError | undefined) {
+function entryResponse(entry: Entry, failed: ItemError | undefined) {
+  // Kafka puts `client-id` before `user`.
+  const entity = entry.entity.toSorted((a, b) => byCodeUnits(a.entityType, b.entityType))
   return { errorCode: errorCode(failed?.error ?? 'NONE'), errorMessage: failed?.message ?? null, entity }
 }

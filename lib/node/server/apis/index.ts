@@ -67,9 +67,12 @@ import { readShareGroupStateApi } from './84-read-share-group-state.ts'
 import { writeShareGroupStateApi } from './85-write-share-group-state.ts'
 import { deleteShareGroupStateApi } from './86-delete-share-group-state.ts'
 import { readShareGroupStateSummaryApi } from './87-read-share-group-state-summary.ts'
+import { streamsGroupHeartbeatApi } from './88-streams-group-heartbeat.ts'
+import { streamsGroupDescribeApi } from './89-streams-group-describe.ts'
 import { describeShareGroupOffsetsApi } from './90-describe-share-group-offsets.ts'
 import { alterShareGroupOffsetsApi } from './91-alter-share-group-offsets.ts'
 import { deleteShareGroupOffsetsApi } from './92-delete-share-group-offsets.ts'
+import { streamsGroupTopologyDescriptionUpdateApi } from './93-streams-group-topology-description-update.ts'
 import { transferLeadershipApi } from './10000-transfer-leadership.ts'
 import { injectFaultsApi } from './10001-inject-faults.ts'
 import { describePartitionHistoryApi } from './10002-describe-partition-history.ts'
@@ -165,9 +168,12 @@ const handlers: Readonly<Record<HandlerName, CreateHandler>> = {
   writeShareGroupStateApi,
   deleteShareGroupStateApi,
   readShareGroupStateSummaryApi,
+  streamsGroupHeartbeatApi,
+  streamsGroupDescribeApi,
   describeShareGroupOffsetsApi,
   alterShareGroupOffsetsApi,
   deleteShareGroupOffsetsApi,
+  streamsGroupTopologyDescriptionUpdateApi,
   transferLeadershipApi,
   injectFaultsApi,
   describePartitionHistoryApi,

@@ -16,6 +16,7 @@ import { addOffsetsToTxn } from '../../../protocol/schemas/25-add-offsets-to-txn
 import { endTxn } from '../../../protocol/schemas/26-end-txn.ts'
 import { txnOffsetCommit } from '../../../protocol/schemas/28-txn-offset-commit.ts'
 import { consumerGroupHeartbeat } from '../../../protocol/schemas/68-consumer-group-heartbeat.ts'
+import { streamsGroupHeartbeat } from '../../../protocol/schemas/88-streams-group-heartbeat.ts'
 import { shareGroupHeartbeat } from '../../../protocol/schemas/76-share-group-heartbeat.ts'
 import { shareFetch } from '../../../protocol/schemas/78-share-fetch.ts'
 import { shareAcknowledge } from '../../../protocol/schemas/79-share-acknowledge.ts'
@@ -60,8 +61,10 @@ function shareStep(request: RequestOf<typeof shareFetch | typeof shareAcknowledg
   return { step: hasAcknowledgements ? 'acknowledge' : 'fetch', groupId, memberId, partitions }
 }
 
-/** In the consumer and share protocols, a member joins with a heartbeat of epoch 0. */
-function joinStep(request: RequestOf<typeof consumerGroupHeartbeat | typeof shareGroupHeartbeat>) {
+/** In the consumer, share and streams protocols, a member joins with a heartbeat of epoch 0. */
+function joinStep(
+  request: RequestOf<typeof consumerGroupHeartbeat | typeof shareGroupHeartbeat | typeof streamsGroupHeartbeat>,
+) {
   const { groupId, memberId, memberEpoch } = request
   return memberEpoch === 0 ? ({ step: 'join', groupId, memberId } as const) : undefined
 }
@@ -140,6 +143,7 @@ export const stepReaders: ReadonlyMap<number, StepReader> = new Map([
   reader(joinGroup, { request: ({ groupId, memberId }) => ({ step: 'join', groupId, memberId }) }),
   reader(syncGroup, { request: ({ groupId, memberId }) => ({ step: 'sync', groupId, memberId }) }),
   reader(consumerGroupHeartbeat, { request: joinStep }),
+  reader(streamsGroupHeartbeat, { request: joinStep }),
   reader(shareGroupHeartbeat, { request: joinStep }),
 ])
 

@@ -16,6 +16,7 @@ import { heartbeat } from '../../../protocol/schemas/12-heartbeat.ts'
 import { leaveGroup } from '../../../protocol/schemas/13-leave-group.ts'
 import { syncGroup } from '../../../protocol/schemas/14-sync-group.ts'
 import { consumerGroupHeartbeat } from '../../../protocol/schemas/68-consumer-group-heartbeat.ts'
+import { streamsGroupHeartbeat } from '../../../protocol/schemas/88-streams-group-heartbeat.ts'
 import type { ApiHandler, RequestContext } from '../handler.ts'
 import { FetchPositions } from './fetch-positions.ts'
 import type {
@@ -64,11 +65,13 @@ export class GroupActivity {
       for (const leaving of members.length === 0 ? [{ memberId, reason: null }] : members)
         this.#end(groupId, leaving.memberId, 'left', leaving.reason)
     }),
-    watch(consumerGroupHeartbeat, (request, { errorCode, memberId }, context) => {
-      const id = memberId ?? request.memberId
-      if (request.memberEpoch < 0 && errorCode === 0) this.#end(request.groupId, id, 'left', null)
-      else this.#recordResponse({ groupId: request.groupId, memberId: id }, errorCode, context)
-    }),
+    ...[consumerGroupHeartbeat, streamsGroupHeartbeat].map((api) =>
+      watch(api, (request, { errorCode, memberId }, context) => {
+        const id = memberId || request.memberId
+        if (request.memberEpoch < 0 && errorCode === 0) this.#end(request.groupId, id, 'left', null)
+        else this.#recordResponse({ groupId: request.groupId, memberId: id }, errorCode, context)
+      }),
+    ),
   ])
 
   constructor(clock: Clock, logger: Logger) {

@@ -39,7 +39,8 @@ const ofPartitions = `Produce Fetch ListOffsets OffsetForLeaderEpoch DeleteRecor
   ConsumerGroupDescribe InitProducerId AddPartitionsToTxn AddOffsetsToTxn EndTxn TxnOffsetCommit ShareGroupHeartbeat
   ShareFetch ShareAcknowledge WriteTxnMarkers DescribeTransactions DeleteGroups OffsetDelete ShareGroupDescribe
   InitializeShareGroupState ReadShareGroupState WriteShareGroupState DeleteShareGroupState ReadShareGroupStateSummary
-  DescribeShareGroupOffsets AlterShareGroupOffsets DeleteShareGroupOffsets RestoreRecords SchemaRegistry`
+  DescribeShareGroupOffsets AlterShareGroupOffsets DeleteShareGroupOffsets RestoreRecords SchemaRegistry
+  StreamsGroupHeartbeat StreamsGroupDescribe StreamsGroupTopologyDescriptionUpdate`
 
 /** All other APIs have the scope `cluster`. */
 const scopeByApi = new Map<string, Scope>([

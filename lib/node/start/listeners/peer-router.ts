@@ -16,9 +16,12 @@ export interface ReplicaHandlers extends ConnectionListener {
   streamFrame(from: PeerIdentity, frame: Buffer, link: StreamLink): void
 }
 
-/** Handles the requests about transactions, share groups, leadership and repairs from other brokers. */
+/** Handles the requests about transactions, share groups, leadership, repairs and applied changes from other brokers. */
 export type CoordinatorHandlers = Readonly<
-  Record<'transaction' | 'share' | 'leadership' | 'repair', (payload: Payload, from: NodeId) => Promise<Payload>>
+  Record<
+    'transaction' | 'share' | 'leadership' | 'repair' | 'applied',
+    (payload: Payload, from: NodeId) => Promise<Payload>
+  >
 >
 
 /** Passes requests from other nodes to the quorum, or to the broker once it has started. */
@@ -74,6 +77,7 @@ export class PeerRouter implements PeerHandlers {
       case 'share':
       case 'leadership':
       case 'repair':
+      case 'applied':
         return (
           this.#coordinators?.[service](payload, from.nodeId) ??
           Promise.reject(new Error('no broker is running on this node'))

@@ -3,12 +3,13 @@
  * topic through one broker could be told by another that the topic does not exist.
  *
  * Availability takes precedence. If the controller or the local disk is slow, the broker responds from its current
- * metadata, and briefly stops waiting.
+ * metadata, and briefly stops waiting. A change that resolves topic names fails instead.
  */
 import { ApiError } from '../../../common/errors.ts'
 import type { Millis, NodeId } from '../../../common/ids.ts'
 import type { Clock, Logger } from '../../../common/deps.ts'
 import type { Turns } from '../../../io/turns.ts'
+import type { NodeQuorum } from '../../quorum/quorum.ts'
 import type { Quorum } from '../../quorum/types.ts'
 import type { ApiHandler } from '../../server/handler.ts'
 import { replayed } from './quorum-wait.ts'
@@ -34,15 +35,34 @@ const describingApis: ReadonlySet<string> = new Set([
   'DescribePartitionHistory',
   'BackupMetadata',
   'DescribeTrends',
-  // This request must see a deletion protection that was just set or lifted through another broker.
-  'DeleteRecords',
 ])
+
+/** The changes that a broker makes itself to topics that the client names. A name may belong to a new topic by now. */
+const resolvingApis: ReadonlySet<string> = new Set([
+  'DeleteRecords',
+  'OffsetDelete',
+  'WriteTxnMarkers',
+  'AlterShareGroupOffsets',
+  'DeleteShareGroupOffsets',
+])
+const resolvingLimitMs: Millis = 5000
+
+/** Returns whether this broker has replayed all changes that were committed before the call. Throws ApiError. */
+export async function confirmMetadata(
+  quorum: Pick<NodeQuorum, 'decide' | 'image'>,
+  timeoutMs: Millis,
+): Promise<boolean> {
+  // Controllers of all releases accept this empty change.
+  const { endOffset } = await quorum.decide({ kind: 'deleteTopics', topicIds: [] }, timeoutMs)
+  return quorum.image.endOffset >= endOffset
+}
 
 interface BarrierDeps {
   readonly quorum: Pick<Quorum, 'image' | 'leader' | 'request' | 'subscribe'>
   readonly clock: Clock
   readonly turns: Turns
   readonly logger: Logger
+  readonly confirmMetadata: (timeoutMs: Millis) => Promise<boolean>
   readonly isCutOff?: (() => boolean) | undefined
 }
 
@@ -59,8 +79,10 @@ export class MetadataBarrier {
     this.#deps = deps
   }
 
-  /** Puts the barrier in front of an API that describes the metadata, and returns other APIs unchanged. */
+  /** Puts the barrier in front of an API that describes or resolves metadata, and returns other APIs unchanged. */
   wrap(api: ApiHandler): ApiHandler {
+    if (resolvingApis.has(api.schema.name))
+      return { ...api, handle: (request, context) => this.#confirm().then(() => api.handle(request, context)) }
     if (!describingApis.has(api.schema.name)) return api
     return {
       ...api,
@@ -89,6 +111,18 @@ export class MetadataBarrier {
       this.#next = undefined
       return this.catchUp()
     }))
+  }
+
+  /** Without an active controller, the lease decides whether this broker may still act on its metadata. */
+  async #confirm(): Promise<void> {
+    const hasController = (): boolean => this.#deps.quorum.leader !== undefined && this.#deps.isCutOff?.() !== true
+    if (!hasController()) return
+    const isConfirmed = await this.#deps.confirmMetadata(resolvingLimitMs).catch((error: unknown) => {
+      if (error instanceof ApiError) return false
+      throw error
+    })
+    if (!isConfirmed && hasController())
+      throw new ApiError('REQUEST_TIMED_OUT', `node ${this.#nodeId} has not caught up with the active controller`)
   }
 
   #start(): Promise<void> {

@@ -3,14 +3,15 @@
  * `__consumer_offsets`. The group's coordinator is queried for the reason why a member left.
  */
 import type { Cluster } from '../../../client/cluster.ts'
-import { type NamedPartitions, readAssignment } from '../../../client/consumer/consumer-protocol.ts'
+import { readAssignment } from '../../../protocol/consumer-protocol.ts'
 import type { RecordChunk } from '../../../client/consumer/fetched-batches.ts'
 import { clientActivity } from '../../../client/explain/client-activity.ts'
 import { GroupCoordinator } from '../../../client/group-coordinator.ts'
 import type { NamedPartition } from '../../../client/topic-partition.ts'
-import type { Millis, Offset, Timestamp, TopicId } from '../../../common/ids.ts'
+import type { Millis, NamedPartitions, Offset, Timestamp, TopicId } from '../../../common/ids.ts'
 import { codec } from '../../../protocol/codec.ts'
 import {
+  consumerGroupKey,
   consumerMemberKey,
   currentAssignmentValue,
   groupMetadataKey,
@@ -20,6 +21,7 @@ import {
 } from '../../../protocol/coordinator-records.ts'
 import { readVersioned } from '../../../protocol/prefixed-message.ts'
 import { DecodeError, Reader } from '../../../protocol/reader.ts'
+import { activePartitions, streamsRecordTypes } from '../../../protocol/streams-records.ts'
 import type { CommitEvent, GoneEvent, MembersEvent } from '../core/application/events.ts'
 import { placeName } from '../core/application/observation.ts'
 import { delay } from '../../../io/delay.ts'
@@ -29,7 +31,7 @@ import { Follower } from './follower.ts'
 const offsetsTopic = '__consumer_offsets'
 
 /** The record types of `__consumer_offsets`, by the version number in their keys. */
-const types = { offsetCommit: 1, groupMetadata: 2, currentAssignment: 8 } as const
+const types = { offsetCommit: 1, groupMetadata: 2, currentAssignment: 8, ...streamsRecordTypes } as const
 
 /**
  * The maximum expected delay before a record is read. An older timestamp means that a fault has skewed the
@@ -50,7 +52,7 @@ export interface GroupLog {
 type Member = MembersEvent['members'][number]
 
 interface Group {
-  readonly isClassic: boolean
+  readonly type: 'classic' | 'consumer' | 'streams'
   members: readonly Member[]
   readonly gone: Set<string>
 }
@@ -153,9 +155,9 @@ export class GroupWatch {
    * to other members or to the restarted process.
    */
   async remove(isDead: (member: string) => boolean): Promise<void> {
-    for (const [groupId, { members, isClassic }] of this.#groups) {
+    for (const [groupId, { members, type }] of this.#groups) {
       const dead = members.map(({ id }) => id).filter(isDead)
-      await removeMembers(this.#adminClient, groupId, isClassic ? 'classic' : 'consumer', dead)
+      await removeMembers(this.#adminClient, groupId, type, dead)
     }
   }
 
@@ -170,6 +172,8 @@ export class GroupWatch {
   }
 
   readonly #disconnected: GoneEvent[] = []
+  /** The encoded topologies of streams groups. */
+  readonly #topologies = new Map<string, Buffer | null>()
 
   #readChunk({ partition, records }: RecordChunk): void {
     for (const { key, value, timestamp } of records) {
@@ -208,7 +212,7 @@ export class GroupWatch {
         const members = readVersioned(groupMetadataValue, value, (metadata) => metadata.members) ?? []
         this.#recordMembers(
           group,
-          true,
+          'classic',
           members.map(({ memberId, sessionTimeout, rebalanceTimeout, assignment }) => ({
             id: memberId,
             // The Java client and librdkafka send max.poll.interval.ms as the rebalance timeout.
@@ -220,17 +224,25 @@ export class GroupWatch {
         )
         return
       }
+      case types.streamsTopology:
+        this.#topologies.set(codec(consumerGroupKey, 0).decode(key).groupId, value && Buffer.from(value))
+        return
+      case types.streamsAssignment:
       case types.currentAssignment: {
         const { groupId, memberId } = codec(consumerMemberKey, 0).decode(key)
-        const owned = readVersioned(currentAssignmentValue, value, (current) =>
-          current.assignedPartitions.map((assigned) => ({
-            topic: this.#topics.get(assigned.topicId) ?? '',
-            partitions: assigned.partitions,
-          })),
-        )
+        const groupType = type === types.streamsAssignment ? 'streams' : 'consumer'
+        const owned =
+          groupType === 'streams'
+            ? value && activePartitions(value, this.#topologies.get(groupId) ?? null)
+            : readVersioned(currentAssignmentValue, value, (current) =>
+                current.assignedPartitions.map((assigned) => ({
+                  topic: this.#topics.get(assigned.topicId) ?? '',
+                  partitions: assigned.partitions,
+                })),
+              )
         const others = (this.#groups.get(groupId)?.members ?? []).filter(({ id }) => id !== memberId)
         const member = { id: memberId, sessionMs: defaultSessionMs, partitions: this.#partitionNames(owned ?? []) }
-        this.#recordMembers(groupId, false, owned === null ? others : [...others, member], t, partition)
+        this.#recordMembers(groupId, groupType, owned === null ? others : [...others, member], t, partition)
       }
     }
   }
@@ -243,10 +255,10 @@ export class GroupWatch {
   }
 
   /** Records a membership change. Groups that read only other topics are ignored. */
-  #recordMembers(groupId: string, isClassic: boolean, members: readonly Member[], t: Millis, partition: number): void {
+  #recordMembers(groupId: string, type: Group['type'], members: readonly Member[], t: Millis, partition: number): void {
     const group = this.#groups.get(groupId)
     if (group === undefined && members.every(({ partitions }) => partitions.length === 0)) return
-    if (group === undefined) this.#groups.set(groupId, { isClassic, members, gone: new Set() })
+    if (group === undefined) this.#groups.set(groupId, { type, members, gone: new Set() })
     else group.members = members
     this.longestSessionMs = Math.max(this.longestSessionMs, ...members.map(({ sessionMs }) => sessionMs))
     const coordinator = this.#cluster.knownTopic(offsetsTopic)?.partitions[partition]?.leader ?? -1

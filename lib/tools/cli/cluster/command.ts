@@ -39,7 +39,7 @@ export function addCluster(program: CliCommand): void {
     .handler(async () => (await import('./features.ts')).enableShareGroups)
   cluster
     .command('finalize-upgrade')
-    .description('switch to the current store format once all nodes are upgraded, which rules out a rollback')
+    .description('enable the current store format and streams groups once all nodes are upgraded')
     .dryRunOption()
     .clientOptions()
     .examples('samsa cluster finalize-upgrade')

@@ -183,6 +183,7 @@ export async function groupMembers(groupIds: readonly string[], flags: ClientFla
     else {
       const text = results.map((group) => {
         if (group.members.length === 0) return `${groupLine({ group, partitions: [] })}\nIt has no members.`
+        const hasTasks = group.type === 'streams'
         const rows = group.members.map((member) => [
           member.memberId,
           member.instanceId ?? '-',
@@ -191,10 +192,23 @@ export async function groupMembers(groupIds: readonly string[], flags: ClientFla
           member.memberEpoch ?? '-',
           partitionsText(member.assignment) || 'none',
           isMoving(member) ? partitionsText(member.target ?? []) || 'none' : '-',
+          ...(hasTasks ? [member.activeTasks, member.standbyTasks].map((tasks) => tasks?.join() || 'none') : []),
         ])
         return [
           groupLine({ group, partitions: [] }),
-          table(['MEMBER', 'INSTANCE', 'CLIENT', 'HOST', 'EPOCH', 'PARTITIONS', 'TARGET'], rows),
+          table(
+            [
+              'MEMBER',
+              'INSTANCE',
+              'CLIENT',
+              'HOST',
+              'EPOCH',
+              'PARTITIONS',
+              'TARGET',
+              ...(hasTasks ? ['TASKS', 'STANDBYS'] : []),
+            ],
+            rows,
+          ),
         ].join('\n')
       })
       if (text.length > 0) print(text.join('\n\n'))

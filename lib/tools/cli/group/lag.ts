@@ -78,7 +78,9 @@ async function takeSnapshot(
 /** Returns the ids of all groups of the types for which lag can be computed. */
 async function readableGroups(cluster: Cluster, timeoutMs: number): Promise<readonly string[]> {
   const groups = await listGroups(cluster, timeoutMs)
-  return groups.filter(({ type }) => ['classic', 'consumer', 'share'].includes(type)).map(({ groupId }) => groupId)
+  return groups
+    .filter(({ type }) => ['classic', 'consumer', 'share', 'streams'].includes(type))
+    .map(({ groupId }) => groupId)
 }
 
 /** Returns the snapshot to display while the cluster is not responding. */

@@ -20,7 +20,7 @@ export async function topicApply(files: readonly string[], flags: TopicApplyFlag
   return withCluster(flags, async (cluster, timeoutMs) => {
     const isDryRun = flags.dryRun === true
     const options = { prune: flags.prune, wait: flags.wait, registry: registryUrl(flags) }
-    const plan = await planFor(cluster, declared, options, timeoutMs)
+    const plan = await planFor(cluster, declared, { ...options, warn }, timeoutMs)
     const { steps } = plan
     if (flags.json !== true && steps.length > 0) print(planTable(steps))
     printWarnings(plan)
@@ -69,9 +69,13 @@ export async function applyTopics(
   { dryRun = false, wait }: { readonly dryRun?: boolean | undefined; readonly wait?: true },
 ): Promise<readonly Failure[]> {
   const fitted = fittedTo(brokers, declared)
-  const plan = await planFor(cluster, fitted, { wait }, timeoutMs)
+  const plan = await planFor(cluster, fitted, { wait, warn }, timeoutMs)
   printWarnings(plan)
   return failuresOf(await executePlan(cluster, fitted, plan, timeoutMs, dryRun))
+}
+
+function warn(message: string): void {
+  say(`Warning: ${message}`)
 }
 
 function failuresOf(failed: readonly FailedStep[]): readonly Failure[] {

@@ -13,7 +13,7 @@ import type {
 } from '../../../../lib/node/coordinator/groups/requests.ts'
 import { offsetsTopic } from '../../../../lib/node/broker/groups/group-coordinator.ts'
 import type { LogConfig } from '../../../../lib/node/broker/log-config.ts'
-import { consumerProtocol } from '../../../../lib/node/broker/groups/consumer-protocol.ts'
+import { consumerProtocol } from '../../../../lib/protocol/consumer-protocol.ts'
 import { assertMatch } from '../../../support/assertions.ts'
 import {
   plainCommit,

@@ -8,6 +8,7 @@ import { entryCodec } from '../../../../lib/node/quorum/record-codec.ts'
 import { helloCodec, refusalCodec, rejectionCodec } from '../../../../lib/node/rpc/handshake.ts'
 import { introductionCodec } from '../../../../lib/node/rpc/introduction.ts'
 import * as repair from '../../../../lib/node/broker/repair/repair-queries.ts'
+import { appliedCodec } from '../../../../lib/node/start/membership/change-barrier.ts'
 import * as relay from '../../../../lib/node/start/relay/relay-codec.ts'
 
 /** A node has one codec for each kind of request. They differ only in their response, so one message describes all. */
@@ -59,6 +60,10 @@ export const protoFiles = [
     Request: relay.requestCodec,
     Response: relay.responseCodec,
     OffsetResponse: relay.offsetCodec,
+  }),
+  file('applied', 'The request with which a broker waits until a peer has applied a change.', {
+    Request: appliedCodec,
+    Response: appliedCodec,
   }),
   file('repair', 'The questions to partition leaders after a quorum recovery.', {
     Request: repair.requestCodec,

@@ -75,10 +75,11 @@ const codecs: Readonly<Record<string, (bytes: Buffer, sample: Sample) => Result>
   hello(bytes, { value }) {
     const { local, wanted } = value as { readonly local: LocalPeer; readonly wanted?: number }
     const hello = handshake.decodeHello(bytes)
-    const { metadataVersion: _, hasShareGroups, hasSegmentFiles, ...peer } = hello?.peer ?? {}
+    const { metadataVersion: _, hasShareGroups, hasStreamsGroups, hasSegmentFiles, ...peer } = hello?.peer ?? {}
     const encoded = Buffer.from(handshake.encodeHello(local, wanted, { services: [] }))
     t.equal(hello?.services, undefined, 'the release lists no services')
     t.equal(hasSegmentFiles, false, 'the release does not support store format 4')
+    t.equal(hasStreamsGroups, false, 'the release does not support streams groups')
     t.equal(hasShareGroups, false, 'the release does not support share groups')
     t.equal(
       encoded.subarray(-4).toString('hex'),

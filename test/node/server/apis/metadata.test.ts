@@ -77,6 +77,7 @@ t.test(
         { name: 'group.version', maxVersionLevel: 1 },
         { name: 'transaction.version', maxVersionLevel: 2 },
         { name: 'share.version', maxVersionLevel: 2 },
+        { name: 'streams.version', maxVersionLevel: 1 },
         { name: 'samsa.store.version', maxVersionLevel: 1 },
       ],
     })

@@ -23,7 +23,7 @@ import {
 } from './rebalance.ts'
 import { groupMetadataRecord, subscribedTopicsOf } from './group-record.ts'
 
-/** Joins a member to a classic group. The group is created if necessary, and an empty consumer group is converted. */
+/** Joins a member to a classic group, which is created, or converted from an empty consumer or streams group. */
 export function joinClassicGroup(
   op: Operation,
   existing: Group | undefined,
@@ -37,7 +37,8 @@ export function joinClassicGroup(
   const settings = op.settingsOf(groupId)
   if (sessionTimeoutMs < settings.minSessionTimeoutMs || sessionTimeoutMs > settings.maxSessionTimeoutMs)
     return fail('INVALID_SESSION_TIMEOUT', '')
-  if (existing?.kind === 'share') return fail('INCONSISTENT_GROUP_PROTOCOL', memberId)
+  if (existing?.kind === 'share' || (existing?.kind === 'streams' && !existing.isEmpty))
+    return fail('INCONSISTENT_GROUP_PROTOCOL', memberId)
   if (existing?.kind !== 'classic' && memberId !== '') return fail('UNKNOWN_MEMBER_ID', memberId)
   const group = existing?.kind === 'classic' ? existing : new ClassicGroup(groupId)
   if (!acceptsMember(group, memberId, settings.maxSize)) {

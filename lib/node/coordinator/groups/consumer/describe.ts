@@ -1,7 +1,7 @@
 /** Handles ConsumerGroupDescribe. */
 import type { ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse } from '../requests.ts'
 import type { Operation } from '../operation.ts'
-import { heldPartitions } from './group.ts'
+import { heldPartitions } from '../reconciliation/group.ts'
 import { assignorOf } from './target.ts'
 
 /** The protocol codes of the member types. */

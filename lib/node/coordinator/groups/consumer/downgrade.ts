@@ -6,9 +6,9 @@ import { consumerProtocolType } from '../classic/group.ts'
 import { classicGroupLoaded } from '../classic/rebalance.ts'
 import type { ConsumerMember, GroupMetadataRecord, StoredClassicMember } from '../records.ts'
 import type { Operation } from '../operation.ts'
-import type { PartitionSet } from './partition-set.ts'
+import type { PartitionSet } from '../reconciliation/partition-set.ts'
 import type { ConsumerGroup } from './group.ts'
-import { cancelTimers } from './member-timers.ts'
+import { cancelTimers } from '../reconciliation/member-timers.ts'
 
 /**
  * Whether only classic members are left (apart from `leaving`), group.consumer.migration.policy allows the downgrade,

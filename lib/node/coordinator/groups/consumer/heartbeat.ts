@@ -9,10 +9,10 @@ import type { ConsumerMember } from '../records.ts'
 import type { Token } from '../../shard.ts'
 import type { Operation } from '../operation.ts'
 import { reconcileMember } from './reconcile-member.ts'
-import { type PartitionSet, partitionSet, isSameSet, isSubset } from './partition-set.ts'
+import { type PartitionSet, partitionSet, isSameSet } from '../reconciliation/partition-set.ts'
 import { ConsumerGroup } from './group.ts'
 import { leave } from './leave.ts'
-import { requireMember, replaceStaticMember } from './static-members.ts'
+import { checkEpoch, replaceStaticMember, requireMember, unreleasedInstance } from '../reconciliation/members.ts'
 import { restartSession } from './remove-members.ts'
 import { supportedAssignors } from './target.ts'
 import { endClassicGroup, mayUpgrade, upgrade } from './upgrade.ts'
@@ -152,29 +152,12 @@ function checkMember(
       existingGroup.currentOf(holder).memberEpoch < 0
     if (isReleased) return holder
     if (holder === memberId) return undefined // a retry: the response to its first attempt was lost
-    throw new ApiError(
-      'UNRELEASED_INSTANCE_ID',
-      `Static member ${memberId} with instance id ${instanceId} cannot join the group because the instance id is owned by ${holder} member.`,
-    )
+    throw unreleasedInstance(memberId, instanceId, holder)
   }
   if (isJoin || existingGroup?.kind !== 'consumer') return undefined
   requireMember(existingGroup, memberId, instanceId)
   checkEpoch(existingGroup, memberId, memberEpoch, owned)
   return undefined
-}
-
-function checkEpoch(group: ConsumerGroup, memberId: string, received: number, owned: PartitionSet | undefined): void {
-  const { memberEpoch, previousMemberEpoch, assigned } = group.currentOf(memberId)
-  if (received === memberEpoch) return
-  // The response with the new epoch may have been lost. The retry is safe if the member owns only partitions that are
-  // still assigned to it.
-  if (received < memberEpoch && received === previousMemberEpoch && owned !== undefined && isSubset(owned, assigned))
-    return
-  throw new ApiError(
-    'FENCED_MEMBER_EPOCH',
-    `The consumer group member has a ${received > memberEpoch ? 'greater' : 'smaller'} member epoch (${received}) than the one \
-known by the group coordinator (${memberEpoch}). The member must abandon all its partitions and rejoin.`,
-  )
 }
 
 function updateMember(

@@ -2,10 +2,8 @@
 import { ApiError } from '../../../../common/errors.ts'
 import type { ConsumerGroupHeartbeatResponse, ConsumerGroupHeartbeatRequest } from '../requests.ts'
 import type { Operation } from '../operation.ts'
-import { noPartitions } from './partition-set.ts'
-import { awayEpoch } from './group.ts'
-import { requireMember } from './static-members.ts'
-import { cancelTimer } from './member-timers.ts'
+import { awayEpoch } from '../reconciliation/group.ts'
+import { markAway, requireMember } from '../reconciliation/members.ts'
 import { removeMembers } from './remove-members.ts'
 
 /**
@@ -22,16 +20,7 @@ export function leave(op: Operation, request: ConsumerGroupHeartbeatRequest): Co
     )
   }
   requireMember(group, memberId, instanceId)
-  if (memberEpoch === awayEpoch) {
-    // The member keeps its assignment until it returns or its session expires. Its pending revocations are complete.
-    const current = group.currentOf(memberId)
-    cancelTimer(op, group, memberId, 'revocation')
-    op.apply({
-      kind: 'currentAssignment',
-      groupId,
-      memberId,
-      value: { ...current, memberEpoch: awayEpoch, state: 'stable', pendingRevocation: noPartitions },
-    })
-  } else removeMembers(op, group, [memberId])
+  if (memberEpoch === awayEpoch) markAway(op, group, memberId)
+  else removeMembers(op, group, [memberId])
   return { error: 'NONE', errorMessage: null, memberId, memberEpoch, heartbeatIntervalMs: 0, assignment: undefined }
 }

@@ -2,7 +2,8 @@
 import type { ConsumerGroupRecord } from '../records.ts'
 import type { Operation, ShardState } from '../operation.ts'
 import { ConsumerGroup } from './group.ts'
-import { restartSession, startRevocationTimeout } from './remove-members.ts'
+import { watchRevocation } from '../reconciliation/member-timers.ts'
+import { removeMembers, restartSession } from './remove-members.ts'
 
 /**
  * Applies a record. After compaction, any record of a group may come first, so each of them can create the group; only
@@ -25,6 +26,6 @@ export function replayConsumerRecord(state: ShardState, record: ConsumerGroupRec
 export function consumerGroupLoaded(op: Operation, group: ConsumerGroup): void {
   for (const memberId of group.members.keys()) {
     restartSession(op, group, memberId)
-    if (group.currentOf(memberId).state === 'unrevokedPartitions') startRevocationTimeout(op, group, memberId)
+    watchRevocation(op, group, memberId, (later) => removeMembers(later, group, [memberId]))
   }
 }

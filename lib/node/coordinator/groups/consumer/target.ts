@@ -3,7 +3,7 @@ import type { TopicId } from '../../../../common/ids.ts'
 import type { ConsumerMember } from '../records.ts'
 import type { GroupSettings } from '../shard-types.ts'
 import type { Operation } from '../operation.ts'
-import { isSameSet } from './partition-set.ts'
+import { isAssignmentDue, storeTargets } from '../reconciliation/epochs.ts'
 import type { AssignorMember, Assignor } from './assignors/assignor.ts'
 import { assignByRange } from './assignors/range.ts'
 import { assignUniformly } from './assignors/uniform.ts'
@@ -26,9 +26,7 @@ export function assignorOf(group: ConsumerGroup, settings: GroupSettings): strin
 
 /** Whether group.consumer.assignment.interval.ms has passed since the last target assignment. */
 export function canAssignNow(op: Operation, group: ConsumerGroup): boolean {
-  const { consumerAssignmentIntervalMs } = op.settingsOf(group.groupId)
-  const passed = op.now.wallMs - group.targetTimestamp
-  return passed >= consumerAssignmentIntervalMs || passed < 0 // negative if the clock was set back
+  return isAssignmentDue(op, group, op.settingsOf(group.groupId).consumerAssignmentIntervalMs)
 }
 
 /** Computes a new target assignment if the group epoch is newer, and stores what has changed. */
@@ -37,15 +35,7 @@ export function maybeUpdateTarget(op: Operation, group: ConsumerGroup): void {
   const { groupId } = group
   const assign = assignors.get(assignorOf(group, op.settingsOf(groupId))) ?? assignUniformly
   const targets = assign({ members: membersForAssignor(op, group), partitionCount: partitionCounts(op) })
-  for (const [memberId, partitions] of targets) {
-    if (group.hasTarget(memberId) && isSameSet(partitions, group.targetOf(memberId))) continue
-    op.apply({ kind: 'targetAssignmentMember', groupId, memberId, value: { partitions } })
-  }
-  op.apply({
-    kind: 'targetAssignment',
-    groupId,
-    value: { assignmentEpoch: group.epoch, assignmentTimestamp: op.now.wallMs },
-  })
+  storeTargets(op, group, targets)
 }
 
 function membersForAssignor(op: Operation, group: ConsumerGroup): readonly AssignorMember[] {

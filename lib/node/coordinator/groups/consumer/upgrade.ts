@@ -4,7 +4,7 @@ import { type ClassicGroup, type ClassicMember, consumerProtocolType } from '../
 import { joinError, syncError } from '../classic/rebalance.ts'
 import { metadataOf } from '../classic/group-record.ts'
 import type { Operation } from '../operation.ts'
-import { type PartitionSet, partitionSet, noPartitions } from './partition-set.ts'
+import { type PartitionSet, partitionSet, noPartitions } from '../reconciliation/partition-set.ts'
 import type { ConsumerGroupRecord } from '../records.ts'
 
 /**

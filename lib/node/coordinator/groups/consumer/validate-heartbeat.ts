@@ -1,7 +1,7 @@
 /** Validation of ConsumerGroupHeartbeat, before any group is involved. Most messages are Kafka's. */
 import { ApiError } from '../../../../common/errors.ts'
 import type { ConsumerGroupHeartbeatRequest } from '../requests.ts'
-import { awayEpoch, leavingEpoch } from './group.ts'
+import { awayEpoch, leavingEpoch } from '../reconciliation/group.ts'
 
 /** Limits, in characters, that keep keys and records of `__consumer_offsets` small enough to be stored. */
 const longestId = 10_000
@@ -9,13 +9,8 @@ const longestSubscription = 300_000
 
 /** Validates the fields of a heartbeat. Throws INVALID_REQUEST or UNSUPPORTED_ASSIGNOR. */
 export function validateHeartbeat(request: ConsumerGroupHeartbeatRequest, assignors: readonly string[]): void {
-  const { groupId, memberId, memberEpoch, instanceId, rackId, serverAssignor, bringsMemberId } = request
-  if (groupId === '') throw invalid("GroupId can't be empty.")
-  if (instanceId === '') throw invalid("InstanceId can't be empty.")
-  if (rackId === '') throw invalid("RackId can't be empty.")
-  if (memberId === '' && (bringsMemberId || memberEpoch !== 0)) throw invalid("MemberId can't be empty.")
-  if (memberEpoch < awayEpoch) throw invalid('MemberEpoch is invalid.')
-  if (memberEpoch === awayEpoch && instanceId === null) throw invalid("InstanceId can't be null.")
+  const { memberEpoch, serverAssignor } = request
+  checkIdentity(request)
   if (memberEpoch === 0) checkJoin(request)
   checkLengths(request)
   if (serverAssignor !== null && memberEpoch > leavingEpoch && !assignors.includes(serverAssignor)) {
@@ -24,6 +19,19 @@ export function validateHeartbeat(request: ConsumerGroupHeartbeatRequest, assign
       `ServerAssignor ${serverAssignor} is not supported. Supported assignors: ${assignors.join(', ')}.`,
     )
   }
+}
+
+type Identity = 'groupId' | 'memberId' | 'memberEpoch' | 'instanceId' | 'rackId' | 'bringsMemberId'
+
+/** Throws INVALID_REQUEST unless the ids and the epoch of a heartbeat are valid. */
+export function checkIdentity(request: Pick<ConsumerGroupHeartbeatRequest, Identity>): void {
+  const { groupId, memberId, memberEpoch, instanceId, rackId, bringsMemberId } = request
+  if (groupId === '') throw invalid("GroupId can't be empty.")
+  if (instanceId === '') throw invalid("InstanceId can't be empty.")
+  if (rackId === '') throw invalid("RackId can't be empty.")
+  if (memberId === '' && (bringsMemberId || memberEpoch !== 0)) throw invalid("MemberId can't be empty.")
+  if (memberEpoch < awayEpoch) throw invalid('MemberEpoch is invalid.')
+  if (memberEpoch === awayEpoch && instanceId === null) throw invalid("InstanceId can't be null.")
 }
 
 function checkJoin(request: ConsumerGroupHeartbeatRequest): void {

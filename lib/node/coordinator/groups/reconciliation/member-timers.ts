@@ -1,7 +1,7 @@
-/** Timers of a consumer group's members. */
+/** Timers of the members of consumer groups and streams groups. */
 import type { Millis } from '../../../../common/ids.ts'
 import type { Operation } from '../operation.ts'
-import type { ConsumerGroup, MemberTimers } from './group.ts'
+import type { ReconciledGroup, MemberTimers } from './group.ts'
 
 type TimerName = keyof MemberTimers
 
@@ -10,7 +10,7 @@ type TimerName = keyof MemberTimers
  */
 export function startTimer(
   op: Operation,
-  group: ConsumerGroup,
+  group: ReconciledGroup,
   memberId: string,
   name: TimerName,
   delayMs: Millis,
@@ -29,9 +29,9 @@ export function startTimer(
  * Postpones a timer, which is cheaper than restarting it. Returns false if there is no timer, or if its current
  * deadline is later than the new deadline.
  */
-export function postponeTimer(
+function postponeTimer(
   op: Operation,
-  group: ConsumerGroup,
+  group: ReconciledGroup,
   memberId: string,
   name: TimerName,
   delayMs: Millis,
@@ -44,7 +44,7 @@ export function postponeTimer(
 }
 
 /** Cancels one timer of a member. */
-export function cancelTimer(op: Operation, group: ConsumerGroup, memberId: string, name: TimerName): void {
+export function cancelTimer(op: Operation, group: ReconciledGroup, memberId: string, name: TimerName): void {
   const timers = group.timers.get(memberId)
   if (!timers?.[name]) return
   op.timers.cancel(timers[name])
@@ -52,8 +52,33 @@ export function cancelTimer(op: Operation, group: ConsumerGroup, memberId: strin
 }
 
 /** Cancels all timers of a member. */
-export function cancelTimers(op: Operation, group: ConsumerGroup, memberId: string): void {
+export function cancelTimers(op: Operation, group: ReconciledGroup, memberId: string): void {
   const { session, revocation, join, sync } = group.timers.get(memberId) ?? {}
   for (const timer of [session, revocation, join, sync]) op.timers.cancel(timer)
   group.timers.delete(memberId)
+}
+
+/** Removes a member whose timer has expired. */
+export type Expire = (later: Operation) => void
+
+/** Starts a member's session, or extends it after a heartbeat. */
+export function extendSession(
+  op: Operation,
+  group: ReconciledGroup,
+  memberId: string,
+  timeoutMs: Millis,
+  expire: Expire,
+): void {
+  if (!postponeTimer(op, group, memberId, 'session', timeoutMs))
+    startTimer(op, group, memberId, 'session', timeoutMs, expire)
+}
+
+/** Limits a pending revocation to the member's rebalance timeout, so that its partitions can be reassigned. */
+export function watchRevocation(op: Operation, group: ReconciledGroup, memberId: string, expire: Expire): void {
+  const { memberEpoch, state } = group.currentOf(memberId)
+  if (state !== 'unrevokedPartitions') return cancelTimer(op, group, memberId, 'revocation')
+  startTimer(op, group, memberId, 'revocation', group.members.get(memberId)?.rebalanceTimeoutMs ?? 0, (later) => {
+    const current = group.currentOf(memberId)
+    if (current.state === 'unrevokedPartitions' && current.memberEpoch === memberEpoch) expire(later)
+  })
 }

@@ -1,4 +1,4 @@
-/** Tracks which member of a consumer group owns each partition, and since which epoch. */
+/** Tracks which member of a group owns each partition, and since which epoch. */
 import type { TopicId } from '../../../../common/ids.ts'
 import type { CommittedPartition } from '../group.ts'
 import { difference, type PartitionSet } from './partition-set.ts'

@@ -2,7 +2,7 @@
 import type { TopicId } from '../../../../common/ids.ts'
 import { addTo } from '../../../../common/lists.ts'
 import type { AssignorInput, AssignorMember } from '../consumer/assignors/assignor.ts'
-import { type PartitionSet, partitionSetOf } from '../consumer/partition-set.ts'
+import { type PartitionSet, partitionSetOf } from '../reconciliation/partition-set.ts'
 
 /** A member, and the partitions that it has been given. */
 interface Holder {

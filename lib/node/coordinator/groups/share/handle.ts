@@ -1,7 +1,7 @@
 /** Routes the requests for share groups. */
 import { unreachable } from '../../../../common/assert.ts'
 import { ApiError } from '../../../../common/errors.ts'
-import { partitionSet } from '../consumer/partition-set.ts'
+import { partitionSet } from '../reconciliation/partition-set.ts'
 import type { Operation } from '../operation.ts'
 import type { Caller, GroupResponse } from '../requests.ts'
 import type { ShareGroup } from './group.ts'

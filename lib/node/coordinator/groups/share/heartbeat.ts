@@ -2,7 +2,7 @@
 import { ApiError } from '../../../../common/errors.ts'
 import type { TopicId } from '../../../../common/ids.ts'
 import { isSameList } from '../../../../common/lists.ts'
-import { filterPartitions, isSameSet, noPartitions } from '../consumer/partition-set.ts'
+import { filterPartitions, isSameSet, noPartitions } from '../reconciliation/partition-set.ts'
 import { partitionCounts } from '../consumer/target.ts'
 import { checkLengths } from '../consumer/validate-heartbeat.ts'
 import type { Operation } from '../operation.ts'

@@ -5,7 +5,7 @@
  */
 import { type TopicId, zeroUuid } from '../../../../common/ids.ts'
 import { isSameList } from '../../../../common/lists.ts'
-import { type PartitionSet, partitionSet } from '../consumer/partition-set.ts'
+import { type PartitionSet, partitionSet } from '../reconciliation/partition-set.ts'
 import type { Operation } from '../operation.ts'
 import type { KnownTopic } from '../records.ts'
 import type { ShareGroup } from './group.ts'

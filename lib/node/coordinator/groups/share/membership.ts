@@ -1,7 +1,7 @@
 /** Keeps the epoch, the sessions and the partitions of a share group in line with its members and their topics. */
 import { ApiError } from '../../../../common/errors.ts'
-import { metadataHash } from '../consumer/group-epoch.ts'
-import { partitionSet } from '../consumer/partition-set.ts'
+import { metadataHash } from '../reconciliation/epochs.ts'
+import { partitionSet } from '../reconciliation/partition-set.ts'
 import type { Operation, ShardState } from '../operation.ts'
 import type { ShareGroupRecord } from '../records.ts'
 import { ShareGroup } from './group.ts'

@@ -7,7 +7,8 @@ import type { QuotaKey } from '../../../quotas/rules.ts'
 /** A quota entity in the wire format. */
 export type EntityFields = readonly { readonly entityType: string; readonly entityName: string | null }[]
 
-const protocolNames: Readonly<Record<QuotaEntityType, string>> = { user: 'user', clientId: 'client-id', ip: 'ip' }
+/** The names are in the order of Kafka's responses, on which the tests of some clients depend. */
+const protocolNames: Readonly<Record<QuotaEntityType, string>> = { clientId: 'client-id', user: 'user', ip: 'ip' }
 const types = Object.keys(protocolNames) as readonly QuotaEntityType[]
 
 /** The type with this name; undefined if there is none. */

@@ -58,7 +58,7 @@ const errorsWithoutMessage: readonly ErrorName[] = [
   'COORDINATOR_LOAD_IN_PROGRESS',
 ]
 
-/** Builds the response to a failed heartbeat of a consumer group or a share group. */
+/** Builds the response to a failed heartbeat of a consumer, share or streams group. */
 export function heartbeatFailure(error: ErrorName, message: string | null) {
   return {
     errorCode: errorCode(error),

@@ -1,7 +1,7 @@
 /** Types and functions shared by the server-side assignors (KIP-848). */
 import { byCodeUnits } from '../../../../../common/lists.ts'
 import type { TopicId } from '../../../../../common/ids.ts'
-import type { PartitionSet } from '../partition-set.ts'
+import type { PartitionSet } from '../../reconciliation/partition-set.ts'
 
 /** The assignor's view of a member. */
 export interface AssignorMember {

@@ -4,7 +4,7 @@
  * joins require. This assignor is not sticky.
  */
 import type { TopicId } from '../../../../../common/ids.ts'
-import { partitionSetOf } from '../partition-set.ts'
+import { partitionSetOf } from '../../reconciliation/partition-set.ts'
 import { type AssignorInput, type Assignor, sortMembers, isHomogeneous, topicsOf } from './assignor.ts'
 
 /** Assigns each subscriber a contiguous range of every topic's partitions. */

@@ -5,7 +5,7 @@
  */
 import type { TopicId } from '../../../../../common/ids.ts'
 import { addTo } from '../../../../../common/lists.ts'
-import { type PartitionSet, partitionSetOf } from '../partition-set.ts'
+import { type PartitionSet, partitionSetOf } from '../../reconciliation/partition-set.ts'
 import {
   type AssignorMember,
   type AssignorInput,
