@@ -4,6 +4,7 @@ import type { Clock, Random } from '../common/deps.ts'
 import type { Login } from './sasl.ts'
 import type { Turns } from '../io/turns.ts'
 import type { FetchGate } from './consumer/fetch-gate.ts'
+import type { RegistryTransport } from './schemas/requests.ts'
 
 /** Receives the events of a channel. `onClose` is called exactly once, and no event follows it. */
 export interface ChannelListener {
@@ -37,6 +38,8 @@ export interface ClientDeps {
   readonly turns?: Turns | undefined
   /** The SASL authenticator, or undefined if the client does not authenticate. */
   readonly login?: Login | undefined
+  /** Connects to the cluster's separate schema registry. Undefined if the cluster uses its built-in registry. */
+  readonly registry?: ((timeoutMs: number) => RegistryTransport) | undefined
   /** Limits the memory of the only consumer that uses this client. */
   readonly fetchGate?: FetchGate | undefined
 }

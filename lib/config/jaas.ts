@@ -13,3 +13,10 @@ export function jaasOptions(text: string): ReadonlyMap<string, string> {
 export function quoteJaas(value: string): string {
   return `"${value.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n').replaceAll('\r', '\\r')}"`
 }
+
+/** Like `jaasOptions`, but also accepts the single quotes that hosted clusters use in their client configs. */
+export function clientJaasOptions(text: string): ReadonlyMap<string, string> {
+  const requote = (whole: string, inner: string | undefined): string =>
+    inner === undefined ? whole : `"${inner.replace(/\\.|"/gs, (part) => (part === '"' ? '\\"' : part))}"`
+  return jaasOptions(text.replace(/"(?:[^"\\]|\\.)*"|(?<==\s*)'((?:[^'\\]|\\.)*)'/gs, requote))
+}

@@ -384,6 +384,8 @@ export const packageHomes: Readonly<Record<string, readonly string[]>> = {
   snappy: ['lib/protocol/records'],
   'lz4-napi': ['lib/protocol/records'],
   '@bokuweb/zstd-wasm': ['lib/protocol/records'],
+  'jks-js': ['lib/tools/common'],
+  'node-forge': ['lib/tools/common'],
   jose: ['lib/node/server/security/sasl'],
   re2js: ['lib/node/broker/groups'],
   '@node-rs/crc32': ['lib/common'],

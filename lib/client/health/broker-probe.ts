@@ -19,6 +19,8 @@ import { checkCode, ClientError, errnoOf, KafkaError, ResponseError } from '../e
 
 /** The result of a probe. */
 export interface ProbedBroker extends BrokerFacts {
+  /** Set if the broker has responded at the bootstrap address, but not at its advertised address. */
+  readonly isOnlyAtBootstrap?: true
   readonly quarantine: readonly QuarantineEntry[]
 }
 

@@ -208,7 +208,7 @@ export class HealthCollector {
     const [entry, ...others] = this.#settings.options.bootstrap
     if (entry !== undefined && others.length === 0 && !advertised.includes(formatAddress(entry))) {
       const direct = await this.#endpoint(entry).probe.probe(id, clusterId)
-      if (direct.verdicts?.nodeId === id) return direct
+      if (direct.verdicts?.nodeId === id) return { ...direct, isOnlyAtBootstrap: true }
     }
     if (brokers.some((broker) => broker.id === id && broker.fenced)) gone.add(id)
     return probed

@@ -4,7 +4,7 @@ import { mapSource, resolveReferences, type SchemaSource, type SchemaText } from
 import { SchemaError } from '../../schema/errors.ts'
 import type { Schema, SchemaImport, SchemaReference, SchemaType } from '../../schema/types.ts'
 import { RegistryResponseError } from './errors.ts'
-import type { RegistryTransport } from './transport.ts'
+import type { RegistryTransport } from './requests.ts'
 
 /** A schema as the REST API returns it. */
 export interface SchemaJson {

@@ -5,22 +5,7 @@ import { metadata } from '../../protocol/schemas/03-metadata.ts'
 import { schemaRegistry } from '../../protocol/schemas/10020-schema-registry.ts'
 import type { Cluster } from '../cluster.ts'
 import { checkCode, ClientError, isTransient } from '../errors.ts'
-
-/** A request of the registry's REST API. */
-export interface RegistryRequest {
-  readonly method: string
-  /** The percent-encoded path, with the query. */
-  readonly path: string
-  readonly body?: Buffer | undefined
-}
-
-export interface RegistryResponse {
-  readonly status: number
-  readonly body: string
-}
-
-/** Sends a request, and resolves with any HTTP response. Rejects with KafkaError if there is none. */
-export type RegistryTransport = (request: RegistryRequest) => Promise<RegistryResponse>
+import type { RegistryRequest, RegistryResponse, RegistryTransport } from './requests.ts'
 
 /** The media type of the REST API. */
 export const registryMediaType = 'application/vnd.schemaregistry.v1+json'
@@ -32,6 +17,11 @@ export const registryMediaType = 'application/vnd.schemaregistry.v1+json'
 export function clusterTransport(cluster: Cluster, timeoutMs: Millis): RegistryTransport {
   const transport = new ClusterTransport(cluster, timeoutMs)
   return (request) => transport.request(request)
+}
+
+/** Returns a transport to the registry that belongs to a cluster: its separate registry, or else the built-in one. */
+export function ownTransport(cluster: Cluster, timeoutMs: Millis): RegistryTransport {
+  return cluster.deps.registry?.(timeoutMs) ?? clusterTransport(cluster, timeoutMs)
 }
 
 /** How long a broker that does not know the request is avoided. It may be upgraded in the meantime. */
@@ -125,8 +115,14 @@ function noRegistry(): ClientError {
   )
 }
 
+/** The part of `fetch` that a transport needs. */
+export type HttpSend = (
+  url: string,
+  request: { method: string; headers: Record<string, string>; body: string | null; signal: AbortSignal },
+) => Promise<{ readonly status: number; text(): Promise<string> }>
+
 /** Returns a transport to a registry at a URL, which may contain a user name and a password. Throws TypeError. */
-export function urlTransport(text: string, timeoutMs: Millis): RegistryTransport {
+export function urlTransport(text: string, timeoutMs: Millis, send?: HttpSend): RegistryTransport {
   const url = URL.canParse(text) ? new URL(text) : undefined
   if (url === undefined || !/^https?:$/.test(url.protocol))
     throw new TypeError('The URL of a schema registry must start with http:// or https://.')
@@ -138,9 +134,9 @@ export function urlTransport(text: string, timeoutMs: Millis): RegistryTransport
   }
   const base = url.origin + url.pathname.replace(/\/$/, '')
   return async ({ method, path, body: bytes }) => {
-    const body = bytes?.toString() ?? null
+    const body = method === 'GET' ? null : bytes?.toString() || null
     try {
-      const response = await fetch(base + path, { method, headers, body, signal: AbortSignal.timeout(timeoutMs) })
+      const response = await (send ?? fetch)(base + path, { method, headers, body, signal: AbortSignal.timeout(timeoutMs) })
       return { status: response.status, body: await response.text() }
     } catch (error) {
       const reason = messageOf(error instanceof Error && error.cause !== undefined ? error.cause : error)

@@ -70,8 +70,13 @@ export class ProtobufSchema implements Schema {
 
   decode(bytes: Buffer, start: number, output: JsonOutput): void {
     const { message, end } = readMessageIndexes(this.file, bytes, start)
+    this.decodePlain(message, bytes.subarray(end), output)
+  }
+
+  /** Decodes a message without message indexes. Throws ValueError. */
+  decodePlain(message: DescMessage, bytes: Buffer, output: JsonOutput): void {
     try {
-      decodeMessage(message, bytes.subarray(end), this.#loaded.registry, output)
+      decodeMessage(message, bytes, this.#loaded.registry, output)
     } catch (error) {
       if (error instanceof ValueError) throw error
       throw new ValueError(`The value is not a valid "${message.typeName}": ${messageOf(error)}.`)
@@ -79,15 +84,21 @@ export class ProtobufSchema implements Schema {
   }
 
   encode(value: Json, messageName?: string): Buffer {
-    const message = this.#message(messageName)
+    const message = this.message(messageName)
+    return Buffer.concat([messageIndexes(message), this.encodePlain(message, value)])
+  }
+
+  /** Encodes a message without message indexes. Throws ValueError. */
+  encodePlain(message: DescMessage, value: Json): Uint8Array {
     try {
-      return Buffer.concat([messageIndexes(message), encodeMessage(message, value, this.#loaded.registry)])
+      return encodeMessage(message, value, this.#loaded.registry)
     } catch (error) {
       throw new ValueError(`The value is not a valid "${message.typeName}": ${messageOf(error)}.`)
     }
   }
 
-  #message(name: string | undefined): DescMessage {
+  /** Returns the message with this name, or the first message. Throws ValueError. */
+  message(name: string | undefined): DescMessage {
     const [first] = this.file.messages
     if (first === undefined) throw new ValueError('The schema declares no message.')
     if (name === undefined) return first

@@ -8,8 +8,11 @@ import { readFailure, usageFailure } from './failure.ts'
 /** Client properties by key. */
 export type ClientProperties = Readonly<Record<string, string>>
 
+/** Looks up the value of a property. */
+export type Values = (key: string) => string | undefined
+
 /** A line that only librdkafka understands. Its files have no escapes, so a backslash belongs to the value. */
-const literalLine = /^[ \t]*(sasl\.(?:username|password)|ssl\.(?:ca|certificate|key)\.location)[ \t]*=[ \t]*(.*)$/gm
+const literalLine = /^[ \t]*(sasl\.(?:username|password|oauthbearer\.client\.secret)|ssl\.(?:ca|certificate|key)\.location)[ \t]*=[ \t]*(.*)$/gm
 
 /** The contents of the pipes that were read, such as `<(command)`, because a second read would find them empty. */
 const pipes = new Map<string, Buffer>()
@@ -39,4 +42,32 @@ export function readClientProperties(path: string, bytes = readClientFile(path))
 /** Returns the bootstrap addresses, if the properties have any. */
 export function bootstrapIn(properties: ClientProperties): string | undefined {
   return properties['bootstrap.servers'] || properties['metadata.broker.list'] || undefined
+}
+
+/** The keys that take effect. The type of a store is detected, and the standard OAuth handlers are built in. */
+const supportedKeys: readonly RegExp[] = [
+  /^(security\.protocol|sasl\.(mechanisms?|jaas\.config|username|password|login\.callback\.handler\.class))$/,
+  /^sasl\.oauthbearer\.(method|token\.endpoint\.url|scope|extensions|(client\.credentials\.)?client\.(id|secret))$/,
+  /^(schema\.registry\.)?ssl\.((trust|key)store\.(location|password|type)|(ca|certificate|key)\.(location|pem))$/,
+  /^(schema\.registry\.)?ssl\.(truststore\.certificates|keystore\.(key|certificate\.chain)|key\.password)$/,
+  /^(schema\.registry\.)?(ssl\.endpoint\.identification\.algorithm|enable\.ssl\.certificate\.verification)$/,
+  /^(schema\.registry\.)?(basic\.auth\.user\.info|(basic|bearer)\.auth\.credentials\.source)$/,
+  /^(schema\.registry\.)?bearer\.auth\.(token|issuer\.endpoint\.url|client\.(id|secret)|scope|logical\.cluster|identity\.pool\.id)$/,
+]
+
+/** Whether a key is a supported TLS or authentication setting of the brokers or the registry. */
+export function isSecurityKey(key: string): boolean {
+  return supportedKeys.some((pattern) => pattern.test(key))
+}
+
+/** Returns the keys that have no effect. */
+export function ignoredKeys(properties: ClientProperties): readonly string[] {
+  const addresses = ['bootstrap.servers', 'metadata.broker.list', 'schema.registry.url']
+  return Object.keys(properties).filter((key) => !isSecurityKey(key) && !addresses.includes(key))
+}
+
+/** Returns the properties that start with a prefix, without that prefix. */
+export function underPrefix(properties: ClientProperties, prefix: string): ClientProperties {
+  const entries = Object.entries(properties).filter(([key]) => key.startsWith(prefix))
+  return Object.fromEntries(entries.map(([key, value]) => [key.slice(prefix.length), value]))
 }

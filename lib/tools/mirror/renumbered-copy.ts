@@ -14,6 +14,7 @@ import { type NamedPartition, partitionKey } from '../../client/topic-partition.
 import { type Millis, type Offset, zeroUuid } from '../../common/ids.ts'
 import { baseOffset, recordCount } from '../../common/record-batch.ts'
 import { exit, Failure } from '../common/failure.ts'
+import { isFilledByOtherSources, toleratesOtherRecords } from './shared-target.ts'
 import { OffsetMap } from './offset-map.ts'
 import type { Backlog, PartitionCopy } from './partition-mirror.ts'
 import type { PartitionProgress } from './progress.ts'
@@ -43,6 +44,8 @@ const maxWindowBytes = 8 << 20
 const maxWindowBatches = 64
 /** A quiet partition commits its position at this interval, for clusters that ignore the marker in its metadata. */
 const refreshMs: Millis = 600_000
+/** The interval at which a partition with other writers checks that they are still harmless. */
+const sharingCheckMs: Millis = 30_000
 
 export class RenumberedCopy implements PartitionCopy {
   readonly mergeRules = producedBatches
@@ -60,6 +63,8 @@ export class RenumberedCopy implements PartitionCopy {
   /** The number of batches between two flushes. It adapts to the speed of the target. */
   #window = 1
   #committedAt: Millis = -Infinity
+  /** Set while the records of other writers, which begin at `offset`, are tolerated. */
+  #foreign: { readonly offset: Offset; checkedAt: Millis } | undefined
 
   constructor(options: RenumberingOptions, from: NamedPartition) {
     const { target, groupId, isTransactional } = options
@@ -111,6 +116,11 @@ export class RenumberedCopy implements PartitionCopy {
 
   async maintain({ target, position }: PartitionProgress): Promise<void> {
     if (target !== undefined) this.#requireExpected(target.end, this.#expectedEnd)
+    if (this.#foreign !== undefined && this.#now() - this.#foreign.checkedAt >= sharingCheckMs) {
+      this.#foreign.checkedAt = this.#now()
+      if (!(await toleratesOtherRecords(this.#options, this.#from)))
+        throw new ClientError('closed', `A new group or mirror uses ${partitionName(this.#from)} in the source.`)
+    }
     if (position === undefined && target?.end === 0 && (await this.#stored()) === undefined) throw this.#shortened()
     if (this.#now() - this.#committedAt >= refreshMs) await this.#commit(undefined)
   }
@@ -124,19 +134,21 @@ export class RenumberedCopy implements PartitionCopy {
     try {
       const { next, runs } = await this.#produce(backlog)
       const { records } = this.#written
-      const end = records > 0 ? this.#written.end : this.#writtenEnd
-      if (records > 0 && end < this.#expectedEnd + records) throw this.#shortened()
-      this.#requireExpected(end, this.#expectedEnd + records)
+      const ownEnd = records > 0 ? this.#written.end : this.#writtenEnd
+      if (records > 0 && ownEnd < this.#expectedEnd + records) throw this.#shortened()
+      this.#requireExpected(ownEnd, this.#expectedEnd + records)
       const { offset, leaderEpoch, topicId } = next
-      const offsets = this.#offsets.with(runs)
+      // In a shared target, every later start finds the other records again, and no group is placed beyond them.
+      const end = this.#foreign?.offset ?? ownEnd
+      const offsets = this.#foreign === undefined ? this.#offsets.with(runs) : OffsetMap.from(0, 0)
       await this.#writer.commit([
         { ...this.#to, offset, leaderEpoch, metadata: positionMetadata(offsets, topicId, end) },
       ])
       this.#offsets = offsets
       this.#position = next
-      this.#writtenEnd = end
+      this.#writtenEnd = ownEnd
       // The commit marker takes one offset.
-      if (records > 0) this.#expectedEnd = end + Number(this.#options.isTransactional)
+      if (records > 0) this.#expectedEnd = ownEnd + Number(this.#options.isTransactional)
       this.#committedAt = this.#now()
     } catch (error) {
       await this.#writer.abort()
@@ -172,18 +184,24 @@ export class RenumberedCopy implements PartitionCopy {
 
   /** Restarts the partition if the log has unexpected entries. `open` then finds out whether they are records. */
   #requireExpected(end: Offset, expected: Offset): void {
-    if (end > expected && this.#options.appends !== true)
+    if (end > expected && this.#options.appends !== true && this.#foreign === undefined)
       throw new ClientError('closed', `Another producer has written to ${partitionName(this.#to)} in the target.`)
   }
 
   async #requireNoOtherRecords(range: Range, knownEnd: Offset, stored: StoredPosition | undefined): Promise<void> {
     const { groupId, isTransactional, onProblem } = this.#options
+    this.#foreign = undefined
     const isTrimmed = stored === undefined && range.from > knownEnd
     const offset = isTrimmed ? knownEnd : await this.#firstRecord({ ...range, from: Math.max(range.from, knownEnd) })
     if (offset === undefined) return
     const name = partitionName(this.#to)
     if ((await this.#stored())?.offset !== stored?.offset)
       throw new ClientError('closed', `Another mirror has taken over ${name}.`)
+    const isForeign = stored === undefined ? await isFilledByOtherSources(this.#options, this.#from) : isTransactional
+    if (isForeign && (await toleratesOtherRecords(this.#options, this.#from))) {
+      this.#foreign = { offset, checkedAt: this.#now() }
+      return
+    }
     if (stored !== undefined && !isTransactional)
       return onProblem(`${name} has duplicates or records of another producer in the target, from offset ${offset} on.`)
     const problem =

@@ -26,6 +26,8 @@ import { restFailureOf } from './rest/failure.ts'
 import { plainType } from './rest/formats.ts'
 import { restTopicRoutes } from './rest/topic-routes.ts'
 import { HealthWatch } from './live/health-watch.ts'
+import { onlyReads } from './effects.ts'
+import { protoRoutes } from './api/protos.ts'
 
 /** One instance of the API with its own cluster connections. The caller must close it. */
 export class Api {
@@ -48,6 +50,7 @@ export class Api {
 
 function createRoutes(options: HttpOptions, kafka: Kafka, stopped: AbortSignal, token: string): Hono {
   const app = createApp(options, kafka.deps.logger)
+  if (options.console?.current.readOnly === true) app.use(onlyReads(options.console.current))
   if (options.isRegistryOnly === true) return app.route('/', registryRoutes(options, kafka))
   const topology = new Topology(kafka, options.node?.topics)
   const health = new HealthWatch(kafka, topology, options.node?.nodeId, stopped)
@@ -60,6 +63,7 @@ function createRoutes(options: HttpOptions, kafka: Kafka, stopped: AbortSignal, 
   app.route('/api', recordRoutes(kafka, stopped))
   app.route('/api', recordSearchRoutes(kafka, streams))
   app.route('/api', schemaRoutes(kafka))
+  app.route('/api', protoRoutes(kafka))
   app.route('/api', groupRoutes(kafka))
   app.route('/api', configRoutes(options, kafka))
   app.route('/api', trafficRoutes(kafka))

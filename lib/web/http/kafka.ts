@@ -4,7 +4,7 @@ import { Cluster } from '../../client/cluster.ts'
 import { BatchingProducer } from '../../client/producer/producer.ts'
 import { RegistryClient } from '../../client/schemas/registry-client.ts'
 import { SchemaLookups } from '../../client/schemas/schema-lookups.ts'
-import { clusterTransport, type RegistryTransport } from '../../client/schemas/transport.ts'
+import { ownTransport } from '../../client/schemas/transport.ts'
 import { messageOf } from '../../common/errors.ts'
 import { toolClientIds } from '../../common/client-faults.ts'
 import type { Millis } from '../../common/ids.ts'
@@ -14,6 +14,9 @@ import { webUiClientId } from '../../common/traffic.ts'
 import type { FetchGate } from '../../client/consumer/fetch-gate.ts'
 import type { MemoryPool } from '../../io/memory-pool.ts'
 import { standaloneMemory } from './budget.ts'
+import type { RegistryTransport } from '../../client/schemas/requests.ts'
+import { BoundedCache } from '../../schema/bounded-cache.ts'
+import type { PlainMessage } from '../../schema/plain-protobuf.ts'
 
 /** The client id for everything but the web UI's own reads. */
 export const httpClientId = toolClientIds.http
@@ -31,11 +34,16 @@ const hungAfterMs: Millis = 750
 const maxAttempts = 3
 const late = Symbol('late')
 
+/** The maximum size of the .proto files of one upload. */
+export const maxProtoBytes = 512 * 1024
+
 /** The lazily created clients of one API instance. The caller must close it. */
 export class Kafka {
   readonly #options: HttpOptions
   readonly deps: HttpDeps
   readonly memory: MemoryPool
+  /** The uploaded .proto files by id. The web UI uploads its files again before each use. */
+  readonly protos = new BoundedCache<string, PlainMessage>(2 * maxProtoBytes)
   #cluster: Cluster | undefined
   #reader: Cluster | undefined
   #producer: BatchingProducer | undefined
@@ -95,7 +103,7 @@ export class Kafka {
   readonly registryTransport: RegistryTransport = (request) => {
     const { cluster } = this
     if (this.#registry?.cluster !== cluster)
-      this.#registry = { cluster, transport: clusterTransport(cluster, registryTimeoutMs) }
+      this.#registry = { cluster, transport: ownTransport(cluster, registryTimeoutMs) }
     return this.#registry.transport(request)
   }
 

@@ -37,7 +37,10 @@ export function pageRoutes(options: HttpOptions): Hono {
       // Schema registry clients request `/` to test their connection.
       if (isRegistryRequest(options, context)) return next()
       context.header('Content-Security-Policy', policy(node?.pages().values() ?? []))
-      return context.body(await readFile(new URL(file, folder)), 200, { 'Content-Type': type })
+      const content = await readFile(new URL(file, folder))
+      if (path !== '/' || options.console === undefined) return context.body(content, 200, { 'Content-Type': type })
+      const body = `<body data-console="${encodeURIComponent(JSON.stringify(options.console))}">`
+      return context.body(content.toString().replace('<body>', body), 200, { 'Content-Type': type })
     })
   return routes
 }

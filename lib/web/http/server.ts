@@ -10,18 +10,34 @@ import { batched, healthRoutes } from './health.ts'
 import { Kafka } from './kafka.ts'
 import { pageRoutes } from './page-files.ts'
 import { type AppBindings, AppServer } from './app-server.ts'
-import type { HttpOptions, HttpDeps } from './types.ts'
+import type { HttpOptions, HttpDeps, Site } from './types.ts'
 import { Sessions } from './sessions.ts'
 import { standaloneMemory } from './budget.ts'
 
 /** The HTTP server. The caller must close it. */
 export class HttpServer {
   readonly #server: AppServer
-  /** The single shared API, or one API per user if authentication is enabled. */
-  readonly #apis: Api | Sessions
+  /** For each cluster, the single shared API, or one API per user if authentication is enabled. */
+  readonly #apis: (Api | Sessions)[] = []
 
-  constructor(options: HttpOptions, given: HttpDeps, limits?: ConstructorParameters<typeof AppServer>[3]) {
-    const deps = { ...given, memory: given.memory ?? standaloneMemory(given.clock) }
+  /** Serves each cluster under its path, and the first cluster also at the root. */
+  constructor(options: HttpOptions, deps: HttpDeps, limits?: ConstructorParameters<typeof AppServer>[3], others: readonly Site[] = []) {
+    const memory = deps.memory ?? standaloneMemory(deps.clock)
+    const root = this.#appOf(options, { ...deps, memory })
+    const apps = new Map([[options.console?.current.path, root]])
+    for (const site of others) apps.set(site.options.console?.current.path, this.#appOf(site.options, { ...site.deps, memory }))
+    const withoutRoutes = createApp(options, deps.logger)
+    const fetch: Hono['fetch'] = (request, env) => {
+      const [, origin, prefix, rest] = /^(\w+:\/\/[^/]+)(\/clusters\/[^/?]+)\/?(.*)$/.exec(request.url) ?? []
+      if (prefix === undefined) return root.fetch(request, env)
+      // The routes read the body from the connection in `env`.
+      const inner = new Request(`${origin}/${rest}`, { method: request.method, headers: [...request.headers] })
+      return apps.get(prefix)?.fetch(inner, env) ?? withoutRoutes.fetch(request, env)
+    }
+    this.#server = new AppServer(options.console === undefined ? root : { fetch }, { ...deps, memory }, true, limits)
+  }
+
+  #appOf(options: HttpOptions, deps: HttpDeps): Hono {
     const token = deps.random.uuid()
     const { logIn, node } = options
     const apis = logIn === undefined ? new Api(options, deps, token) : new Sessions(options, deps, logIn, token)
@@ -36,13 +52,13 @@ export class HttpServer {
     // `samsa http` has no node, so it is ready when a broker responds.
     const unreadyReason = async (): Promise<string | undefined> =>
       node === undefined ? unreachableReason() : node.unreadyReason()
-    this.#apis = apis
+    this.#apis.push(apis)
     const app = createApp(options, deps.logger)
     // The web UI's files and the health checks are public. All other routes may require authentication.
     if (options.isRegistryOnly !== true) app.route('/', pageRoutes(options))
     app.route('/', healthRoutes(unreadyReason, node))
     app.all('*', async (context) => (await apiFor(context)).fetch(context.req.raw, context.env))
-    this.#server = new AppServer(app, deps, true, limits)
+    return app
   }
 
   accept(socket: Socket, admitted: () => void): void {
@@ -51,7 +67,7 @@ export class HttpServer {
 
   /** Ends streams and closes all connections. */
   close(): void {
-    this.#apis.close()
+    for (const apis of this.#apis) apis.close()
     this.#server.close()
   }
 }

@@ -25,6 +25,28 @@ export interface HttpOptions {
   readonly connectUrl?: string | undefined
   /** The authenticator. If undefined, there is no authentication, and all requests use the server's own credentials. */
   readonly logIn?: LogIn | undefined
+  /** Set for `samsa http`. */
+  readonly console?: ConsoleSettings
+}
+
+/** A cluster of `samsa http`. The browser receives it before any login, so it must contain no secret. */
+export interface ConsoleCluster {
+  readonly name: string
+  /** The prefix of the cluster's routes, which is empty for a cluster without a profile. */
+  readonly path: string
+  readonly readOnly: boolean
+}
+
+/** The cluster that a page or a route belongs to, and all clusters of its server. */
+export interface ConsoleSettings {
+  readonly current: ConsoleCluster
+  readonly clusters: readonly ConsoleCluster[]
+}
+
+/** The options and dependencies for one cluster of a server. */
+export interface Site {
+  readonly options: HttpOptions
+  readonly deps: HttpDeps
 }
 
 /**

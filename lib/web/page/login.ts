@@ -1,6 +1,8 @@
 /** Stores the web UI's credentials for clusters with authentication. They last until the tab is closed. */
+import { clusterPath } from './console.ts'
 
-const key = 'samsa-login'
+/** Each cluster has its own key, so that switching does not send a password to another cluster. */
+const key = `samsa-login${clusterPath}`
 
 /** Returns the stored credentials as the value of an Authorization header, or undefined if there are none. */
 export function storedLogin(): string | undefined {

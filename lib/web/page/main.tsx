@@ -21,6 +21,7 @@ import { SecurityView } from './views/security-view.tsx'
 import { TopicView } from './views/topic-view.tsx'
 import { TopicsView } from './views/topics-view.tsx'
 import { TransactionsView } from './views/transactions-view.tsx'
+import { consoleSettings } from './console.ts'
 
 function Page() {
   const { connection } = useStore()
@@ -30,7 +31,7 @@ function Page() {
   const view = section || 'overview'
   useEffect(() => {
     // Put the view's name first, because browsers truncate long titles.
-    document.title = `${name ?? capitalized(view)} – Samsa`
+    document.title = `${name ?? capitalized(view)} – ${consoleSettings?.current.name ?? 'Samsa'}`
     scrollTo(0, 0)
   }, [view, name])
   if (connection !== undefined && connection.login !== 'accepted')

@@ -5,6 +5,7 @@ import { Connection, type Subscription } from './live/connection.ts'
 import type { Moment } from './live/moments.ts'
 import type { Picture } from './live/picture.ts'
 import { Recording, type SavedRecording } from './live/recording.ts'
+import { clusterPath } from './console.ts'
 
 const keptCharacters = 16_000_000
 
@@ -25,7 +26,7 @@ class Store {
         this.recording.add(event, size)
         this.changed()
       }
-      this.connection = new Connection('', add, () => this.changed())
+      this.connection = new Connection(clusterPath, add, () => this.changed())
     } else {
       this.recording = Recording.open(saved)
       this.connection = undefined

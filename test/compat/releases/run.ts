@@ -10,6 +10,7 @@ import { installLibraries } from './library.ts'
 import { schedules } from './schedules.ts'
 import { describeOutcome, type Outcome, type Results, summarize } from './table.ts'
 import { playTrial, type Trial } from './trial.ts'
+import { compareScripts } from './compare-scripts.ts'
 
 const usage = `Usage: npm run test:releases -- COMMIT|FOLDER|kafka ... [--rounds 3] [--seed 1] [--only REGEX] [--together]
 
@@ -17,6 +18,7 @@ Each cell has the errors and the longest call of a round, as ranges over the rou
 The exit code is 1 if this build has one. With --together, the builds run at the same time instead of in turn.
 --out FOLDER receives every call and the nodes' logs.
 It needs Linux, root, iproute2, nftables, e2fsprogs, loop devices, a JDK, Maven and Python.
+--scripts compares the exit codes and values of command-line scripts instead, and needs none of these.
 
 Schedules: ${Object.keys(schedules).join('; ')}`
 
@@ -28,6 +30,7 @@ const { values: options, positionals } = parseArgs({
     only: { type: 'string', default: '' },
     together: { type: 'boolean', default: false },
     out: { type: 'string', default: 'node_modules/.cache/comparison' },
+    scripts: { type: 'boolean', default: false },
     help: { type: 'boolean', default: false },
     trial: { type: 'string' },
   },
@@ -110,7 +113,11 @@ if (options.trial !== undefined) {
   for (const event of ['SIGINT', 'SIGTERM', 'disconnect']) process.on(event, () => process.exit())
   process.send(await playTrial(JSON.parse(options.trial), () => (process.send('ready'), once(process, 'message'))))
 } else if (options.help) console.log(usage)
-else if (selected.length === 0 || !(Number(options.rounds) >= 1) || process.getuid?.() !== 0) {
+else if (options.scripts) {
+  const programs = new Map<string, string>()
+  for (const name of [ownName, ...positionals]) programs.set(name, (await buildOf(name)).program)
+  process.exitCode = (await compareScripts(programs)) ? 0 : 1
+} else if (selected.length === 0 || !(Number(options.rounds) >= 1) || process.getuid?.() !== 0) {
   console.error(usage)
   process.exitCode = 2
 } else {

@@ -151,6 +151,7 @@ t.test('both modes report deleted records, recreated topics and existing records
 
 t.test('a renumbering mirror stops at a foreign record, and --append continues without groups', async (t) => {
   await source.send('shared', 'a')
+  await source.commit('reader', 'shared', 1)
   const running = await start('--topics shared')
   await until('the topic is copied', async () => (await status('shared')).lag === 0)
   await target.send('shared', 'foreign')

@@ -1,5 +1,5 @@
 /** Executes a restore. The topics stay reserved until the last step, so running the same job again resumes it. */
-import { openRegistry } from '../../../client/schemas/open-registry.ts'
+import { openBuiltInRegistry } from '../../../client/schemas/open-registry.ts'
 import { failureOf } from '../../common/failure.ts'
 import { writeOffsets } from './groups.ts'
 import type { RestoreJob } from './job.ts'
@@ -23,7 +23,7 @@ export async function executeRestore(job: RestoreJob, plan: RestorePlan, flags: 
   })
   if (skippedSchemaIds === 0) return
   await withAdvice(`All data is restored. Now run "samsa schema takeover --skip-ids ${skippedSchemaIds}".`, () =>
-    openRegistry(cluster, undefined, timeoutMs).request('POST', `/v1/takeover?skipIds=${skippedSchemaIds}`),
+    openBuiltInRegistry(cluster, timeoutMs).request('POST', `/v1/takeover?skipIds=${skippedSchemaIds}`),
   )
 }
 

@@ -10,7 +10,7 @@ import { objectsIn } from '../produce/json-document.ts'
 import { isRecordField, jsonRecord } from '../produce/json-record.ts'
 import { unescaped } from '../produce/produce.ts'
 import { say } from '../shared/output.ts'
-import { tableObjects } from './application-table.ts'
+import { readTable } from '../shared/csv-table.ts'
 
 /** The flags that say where the sample has its keys. */
 interface SampleKeys {
@@ -79,7 +79,7 @@ function parseRecords(text: string, path: string, needsFields: boolean): readonl
     return jsonRecords(lines.map((line) => (isComment(line) ? '' : line)).join('\n'))
   const isTable = /^\.(csv|tsv|tab)$/i.test(extname(path)) || (needsFields && /[,;\t|]/.test(text))
   const warn = (note: string): void => say(`${path}: ${note}`)
-  const values = isTable && !isText ? tableObjects(text, warn) : lines.filter((line) => line.trim() !== '')
+  const values = isTable && !isText ? readTable(text, warn).rows.map(({ json }) => json) : lines.filter((line) => line.trim() !== '')
   return values.map((value) => ({ value: Buffer.from(value) }))
 }
 

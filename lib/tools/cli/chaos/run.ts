@@ -173,7 +173,7 @@ async function runWithProgress(
   dir: string,
   screen: ChaosScreen | undefined,
 ): Promise<Verdict> {
-  const faultsPlanned = scheduleOf(options).length
+  const faultsPlanned = scheduleOf(options).reduce((sum, fault) => sum + (fault.with === undefined ? 1 : 2), 0)
   if (screen !== undefined)
     say(
       `Seed ${options.seed}: at most ${plural(faultsPlanned, 'fault')} in ${options.durationMs / 1000} s on topic ${options.topic}. Ctrl-C heals all faults and prints the verdict so far.`,

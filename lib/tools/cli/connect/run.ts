@@ -52,7 +52,7 @@ async function runWorker(
   const { addresses, credentials } = await bootstrapOf(flags)
   const bootstrap = parseBootstrap(addresses)
   if (typeof bootstrap === 'string') throw usageFailure(bootstrap)
-  const clientDeps = credentials()
+  const clientDeps = await credentials()
   const logger = await createLogger({ level: 'info', pretty: process.stderr.isTTY, destination: process.stderr })
 
   const allowedHosts = [...(flags.allowHost ?? []), flags.host]

@@ -21,6 +21,7 @@ import type { RecordWriter } from '../shared/record-format.ts'
 import type { ChunkDecoder } from '../shared/record-decoding.ts'
 import { decoderFor } from './decoding.ts'
 import { reportWaiting } from './waiting-member.ts'
+import { withIdleLimit } from './idle-limit.ts'
 
 /** How often `--exit-at-end` checks the committed offsets. */
 const checkMs = 250
@@ -75,7 +76,7 @@ export async function consumeGroup(
     const watching =
       flags.exitAtEnd === true ? closeAtEnd(consumer, new GroupCoordinator(cluster, group), ends, timeoutMs) : undefined
     try {
-      await copy(consumer, decoderFor(cluster, flags, timeoutMs), write, flags.max ?? Infinity)
+      await copy(consumer, decoderFor(cluster, flags, timeoutMs), write, flags)
     } catch (error) {
       throw groupFailure(error, group)
     } finally {
@@ -151,12 +152,12 @@ async function copy(
   consumer: GroupConsumer,
   decode: ChunkDecoder | undefined,
   write: RecordWriter,
-  max: number,
+  { max = Infinity, timeoutMs: idleMs }: ConsumeFlags,
 ): Promise<void> {
   const out = new ByteOutput()
   let left = max
   while (left > 0) {
-    const chunk = await consumer.next()
+    const chunk = await withIdleLimit(consumer.next(), idleMs, () => void consumer.close())
     if (chunk === undefined) break
     const { topic, partition, nextOffset } = chunk
     const records = decode === undefined ? chunk.records : await decode(chunk)

@@ -5,7 +5,7 @@ import type { Isolation } from '../../../client/admin/offsets.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { Fetcher } from '../../../client/consumer/fetcher.ts'
 import { truncationText } from '../../../client/consumer/consumer-options.ts'
-import { parseStart, type Range, rangesFrom, type Start, wholeRanges } from '../../../client/consumer/ranges.ts'
+import { parseStart, type Range, rangesFrom, rangesUntil, type Start, wholeRanges } from '../../../client/consumer/ranges.ts'
 import { withOperation } from '../../../client/errors.ts'
 import type { NamedPartition } from '../../../client/topic-partition.ts'
 import { withCluster } from '../shared/with-cluster.ts'
@@ -15,9 +15,11 @@ import { onInterrupt } from '../shared/interruption.ts'
 import { say } from '../shared/output.ts'
 import { formatWriter, jsonLines, type RecordWriter, valueLines } from '../shared/record-format.ts'
 import type { ChunkDecoder } from '../shared/record-decoding.ts'
-import { decoderFor } from './decoding.ts'
+import { decoderFor, withProtoFile } from './decoding.ts'
 import { consumeGroup } from './consume-group.ts'
 import { consumeShareGroup } from './consume-share-group.ts'
+import { consoleWriter } from './console-format.ts'
+import { withIdleLimit } from './idle-limit.ts'
 
 /** Parses the position given with `--from` or `--until`. Throws Failure. */
 export function parsePosition(option: '--from' | '--until', text: string): Start {
@@ -31,7 +33,9 @@ export function parsePosition(option: '--from' | '--until', text: string): Start
 
 /** Prints records until it is interrupted, or until `--max` or `--exit-at-end` ends it. */
 export async function consume(topics: readonly string[], flags: ConsumeFlags): Promise<number> {
-  const write = writerOf(flags)
+  const write = await withProtoFile(writerOf(flags), flags)
+  if (flags.until !== undefined && (flags.group ?? flags.shareGroup) !== undefined)
+    throw usageFailure('--until does not work with a group.', 'Read the range without a group, or use --exit-at-end.')
   if (flags.shareGroup !== undefined) return consumeShareGroup(topics, flags.shareGroup, write, flags)
   if (flags.group === '') throw usageFailure('--group is empty.', 'Specify a group name.')
   if (flags.group !== undefined) return consumeGroup(topics, flags.group, write, flags)
@@ -41,16 +45,20 @@ export async function consume(topics: readonly string[], flags: ConsumeFlags): P
   if (flags.groupProtocol !== undefined || flags.instance !== undefined)
     throw usageFailure('--group-protocol and --instance need --group GROUP.')
   const start = parsePosition('--from', flags.from)
+  const end = flags.until === undefined ? undefined : parsePosition('--until', flags.until)
   return withCluster(flags, async (cluster, timeoutMs) => {
     try {
-      return await run(cluster, topic, start, write, flags, timeoutMs)
+      return await run(cluster, topic, { start, end }, write, flags, timeoutMs)
     } catch (error) {
       throw failureOf(withOperation('read', error), topic)
     }
   })
 }
 
-function writerOf({ json, format, keySeparator }: ConsumeFlags): RecordWriter {
+function writerOf({ json, format, keySeparator, property }: ConsumeFlags): RecordWriter {
+  if (property !== undefined && (json ?? format ?? keySeparator) !== undefined)
+    throw usageFailure('--property cannot be used with --json, --format or --key-separator.')
+  if (property !== undefined) return consoleWriter(property)
   if (json === true) return jsonLines
   if (format !== undefined) return formatWriter(format)
   return keySeparator === undefined ? valueLines : formatWriter(`%k${keySeparator.replaceAll('%', '%%')}%v\\n`)
@@ -59,7 +67,7 @@ function writerOf({ json, format, keySeparator }: ConsumeFlags): RecordWriter {
 async function run(
   cluster: Cluster,
   topic: string,
-  start: Start,
+  { start, end }: { readonly start: Start; readonly end: Start | undefined },
   write: RecordWriter,
   flags: ConsumeFlags,
   timeoutMs: number,
@@ -68,9 +76,11 @@ async function run(
   const partitions = await partitionsOf(cluster, topic, flags.partition, timeoutMs)
   const whole = await wholeRanges(cluster, partitions, timeoutMs, isolation)
   checkOffset(start, whole)
-  const all = await rangesFrom(cluster, whole, start, timeoutMs, isolation)
-  const ranges = flags.exitAtEnd === true ? all.filter(({ from, to }) => from < to) : all
-  const ends = flags.exitAtEnd === true ? new Map(ranges.map(({ partition, to }) => [partition, to])) : undefined
+  const bounded = end === undefined ? whole : await rangesUntil(cluster, whole, end, timeoutMs, isolation)
+  const hasEnd = flags.exitAtEnd === true || end !== undefined
+  const all = await rangesFrom(cluster, bounded, start, timeoutMs, isolation)
+  const ranges = hasEnd ? all.filter(({ from, to }) => from < to) : all
+  const ends = hasEnd ? new Map(ranges.map(({ partition, to }) => [partition, to])) : undefined
   const consumer = new Fetcher(cluster, {
     isolation,
     retryTimeoutMs: Math.max(timeoutMs, 30_000),
@@ -81,7 +91,7 @@ async function run(
   try {
     if (flags.max !== 0 && ranges.length > 0) {
       consumer.assign(ranges.map(({ partition, from }) => ({ topic, partition, offset: from })))
-      await copy(consumer, decoderFor(cluster, flags, timeoutMs), write, flags.max ?? Infinity, ends)
+      await copy(consumer, decoderFor(cluster, flags, timeoutMs), write, flags, ends)
     }
   } finally {
     interrupted.removeListeners()
@@ -95,13 +105,13 @@ async function copy(
   consumer: Fetcher,
   decode: ChunkDecoder | undefined,
   write: RecordWriter,
-  max: number,
+  { max = Infinity, timeoutMs: idleMs }: ConsumeFlags,
   unfinished: Map<number, number> | undefined,
 ): Promise<void> {
   const out = new ByteOutput()
   let left = max
   for (;;) {
-    const chunk = await nextOrFlush(consumer, out)
+    const chunk = await nextOrFlush(consumer, out, idleMs)
     if (chunk === undefined) break
     const { topic, partition, nextOffset } = chunk
     const records = decode === undefined ? chunk.records : await decode(chunk)
@@ -121,7 +131,7 @@ async function copy(
 }
 
 /** Returns the next chunk, and flushes the output first if no chunk is ready. */
-async function nextOrFlush(consumer: Fetcher, out: ByteOutput): ReturnType<Fetcher['next']> {
+async function nextOrFlush(consumer: Fetcher, out: ByteOutput, idleMs: number | undefined): ReturnType<Fetcher['next']> {
   const next = consumer.next()
   let ready = false
   void next.then(
@@ -131,10 +141,11 @@ async function nextOrFlush(consumer: Fetcher, out: ByteOutput): ReturnType<Fetch
   await Promise.resolve()
   await Promise.resolve()
   if (!ready) await out.flush()
-  return next
+  return withIdleLimit(next, idleMs, () => consumer.close())
 }
 
-async function partitionsOf(
+/** Returns the selected partitions of a topic, or all of them. Throws Failure if one does not exist. */
+export async function partitionsOf(
   cluster: Cluster,
   topic: string,
   selected: readonly number[] | undefined,

@@ -1,6 +1,6 @@
 /** Declares the arguments and flags of `samsa consume`, and their parsed types. */
 import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
-import { distinct, integers } from '../shared/parsers.ts'
+import { distinct, integers, keyValue } from '../shared/parsers.ts'
 import { integer } from '../../common/values.ts'
 import { registryOption } from '../shared/registry-flags.ts'
 import { timeHelp } from '../shared/time.ts'
@@ -33,6 +33,8 @@ export const declareConsume = (program: CliCommand) =>
       'beginning, end, an offset, -N for the last N records of each partition, or a time; with a group, applies only to partitions without a committed offset, for which "committed" fails',
       'beginning',
     )
+    .option('--until <place>', 'stop before this offset or time, or at the current end if that comes first')
+    .option('--timeout-ms <ms>', 'exit when no record has arrived for this long', integer(1, 0x7fffffff))
     .option('-p, --partition <numbers>', 'only these partitions', integers(0))
     .option('-n, --max <count>', 'stop after this many records', integer(0))
     .option('-e, --exit-at-end', 'exit after reading the records that existed when the command started')
@@ -46,6 +48,9 @@ export const declareConsume = (program: CliCommand) =>
     )
     .option('--decode', 'print Avro, Protobuf and JSON Schema records as JSON (default on a terminal)')
     .option('--raw', 'print the stored bytes, even on a terminal')
+    .option('--proto <file>', 'print Protobuf values without a schema id as JSON, with this .proto file')
+    .option('--message <name>', 'with --proto, the message of the values, if the file has several')
+    .option('--property <key=value>', "format of Kafka's console consumer, such as print.key=true", keyValue)
     .option(...registryOption)
     .clientOptions()
     .note(formatHelp, timeHelp)

@@ -25,6 +25,7 @@ import { killNodesOfDeletedFolder, rejectRunningOrphans } from '../../local-clus
 import { findProcesses } from '../../local-cluster/processes.ts'
 import { readyMarkPaths } from '../../local-cluster/ready-mark.ts'
 import { removePath } from '../../../platform/files.ts'
+import { rememberLocalCluster } from '../target/local-folders.ts'
 
 /** The timeout for finding the active controller, which is stopped last. */
 const controllerMs = 500
@@ -115,6 +116,7 @@ async function reportNoCluster(flags: DownFlags): Promise<void> {
 
 /** Deletes only the files that "samsa up" created. */
 async function wipe(state: ClusterState): Promise<void> {
+  await rememberLocalCluster(state.dir)
   await Promise.all(
     state.nodes.map(async ({ id, dataDir }) => {
       await removePath(dataDir)

@@ -15,7 +15,8 @@ const requestTimeoutMs = 5000
  * credentials.
  */
 export function clusterLogin(bootstrap: readonly Address[], client: ClientDeps): LogIn {
-  let candidates = mechanisms.filter((mechanism) => client.login === undefined || mechanism === client.login.mechanism)
+  const configured = mechanisms.filter((mechanism) => mechanism === client.login?.mechanism)
+  let candidates = configured.length > 0 ? configured : mechanisms
   return async (username, password) => {
     for (const mechanism of candidates) {
       const login = loginOf({ mechanism, username, password }, client.random)

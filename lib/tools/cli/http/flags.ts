@@ -1,7 +1,8 @@
 /** Declares the arguments and flags of `samsa http`, and their parsed types. */
 import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
-import { distinct } from '../shared/parsers.ts'
+import { distinct, names } from '../shared/parsers.ts'
 import { integer } from '../../common/values.ts'
+import { registryOption } from '../shared/registry-flags.ts'
 
 export const declareHttp = (program: CliCommand) =>
   program
@@ -17,10 +18,14 @@ export const declareHttp = (program: CliCommand) =>
     )
     .option('--connect-url <url>', 'REST API of a Connect worker whose connectors the web UI shows')
     .option('--login', 'require users to authenticate with the cluster, and apply their permissions')
+    .option('--read-only', 'reject all changes, as for a read-only profile')
+    .option('--with-profile <names>', 'further clusters to which the web UI can switch', names)
+    .option(...registryOption)
     .clientOptions()
     .examples(
       'samsa http --bootstrap kafka:9092',
       'samsa http --bootstrap kafka:9094 --login --command-config tls.properties',
+      'samsa http --profile staging --with-profile prod',
       'samsa http --port 0 --json',
     )
 

@@ -28,7 +28,7 @@ export async function withRoute(
     )
   const resolved = { from: await resolveTarget(from), to: await resolveTarget(to) }
   rejectIfReadOnly(resolved.to, effect)
-  rejectSharedSecret(flags, resolved)
+  await rejectSharedSecret(flags, resolved)
   const { group: groupId, groups, topics } = flags
   const names = { groupId, rename: renaming(flags.rename), translates: (id: string) => groups?.includes(id) ?? true }
   const allowExit = keepProcessAlive()
@@ -62,12 +62,12 @@ function flagsOf(side: Side, flags: RouteFlags): ClientFlags {
 }
 
 /** One client config may serve both clusters only if it reveals no secret to them, as with SCRAM and certificates. */
-function rejectSharedSecret(flags: RouteFlags, targets: Readonly<Record<Side, Target>>): void {
+async function rejectSharedSecret(flags: RouteFlags, targets: Readonly<Record<Side, Target>>): Promise<void> {
   const usesCommonConfig = (side: Side): boolean =>
     (flags[`${side}Config`] ?? flags[`${side}Profile`]) === undefined &&
     (flags.commandConfig !== undefined || ['address', 'default'].includes(targets[side].source))
   if (!usesCommonConfig('from') || !usesCommonConfig('to') || targets.from.addresses === targets.to.addresses) return
-  const mechanism = targets.from.credentials().login?.mechanism
+  const mechanism = (await targets.from.credentials()).login?.mechanism
   if (mechanism === undefined || mechanism.startsWith('SCRAM-')) return
   throw usageFailure(
     `one client config would send the same ${mechanism} credentials to both clusters.`,

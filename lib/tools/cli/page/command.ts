@@ -6,6 +6,7 @@ export function addPage(program: CliCommand): void {
     .command('page')
     .description("print the URL of a cluster's web UI")
     .dirOptions()
-    .examples('samsa page')
+    .note('With --profile or --bootstrap, it runs "samsa http" on a free port, and takes the flags of that command.')
+    .examples('samsa page', 'samsa ui --profile staging --profile prod')
     .handler(async () => (await import('./page.ts')).page)
 }

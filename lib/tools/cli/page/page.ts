@@ -6,9 +6,11 @@ import { adminUser } from '../../local-cluster/security-files.ts'
 import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { type ClusterState, webUiUrl, requireState } from '../../local-cluster/cluster-state.ts'
 import { findProcesses } from '../../local-cluster/processes.ts'
+import { reportIgnoredProfile } from '../target/ignored-profile.ts'
 
 /** Prints the URL and, for a secure cluster, how to log in. */
 export async function page(flags: DirFlags): Promise<void> {
+  reportIgnoredProfile(flags)
   const state = await requireState(flags.dir)
   const running = await findProcesses(state)
   const url = webUiUrl(state.nodes.filter(({ id }) => running.get(id)?.paused === false))

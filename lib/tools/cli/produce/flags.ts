@@ -31,13 +31,17 @@ export const declareProduce = (program: CliCommand) =>
       new Option('--input <format>', 'format of the input (default: lines, or json with --json)').choices([
         'lines',
         'json',
+        'csv',
       ]),
     )
+    .option('--key-field <column>', 'with --input csv, the column that is also the key')
+    .option('--ignore-partitions', 'ignore the partitions in JSON input, and place records by their keys')
     .option('--transaction', 'write all records in one transaction, so that they become visible together')
     .option('--encode', 'encode JSON values with the latest schema of the subject TOPIC-value')
     .option('--subject <name>', 'encode values with the schema of this subject')
     .option('--schema <file>', 'register this schema in the subject, and encode values with it')
     .option('--schema-version <number>', 'encode values with this version of the subject', integer(1))
+    .option('--proto <file>', 'encode JSON values as Protobuf with this .proto file, without a registry')
     .option('--message <name>', 'encode values as this Protobuf message (default: the first of the schema)')
     .option('--key-subject <name>', 'encode keys with the latest schema of this subject')
     .option(...registryOption)
@@ -48,6 +52,7 @@ export const declareProduce = (program: CliCommand) =>
       'samsa produce orders < FILE',
       'samsa produce orders --transaction < FILE',
       'samsa produce orders --schema order.avsc < FILE',
+      'samsa produce orders orders.csv --input csv --key-field id',
       'samsa produce orders a.txt b.txt --key-separator : --codec zstd',
       'samsa consume orders --exit-at-end --json | samsa produce copy --json',
     )

@@ -3,11 +3,12 @@ import type { ProduceFlags } from './flags.ts'
 import { createReadStream } from 'node:fs'
 import type { BatchOutcome } from '../../../client/producer/batch-queue.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import { withOperation } from '../../../client/errors.ts'
+import { ResponseError, withOperation } from '../../../client/errors.ts'
 import { BatchingProducer, type ProducerOptions } from '../../../client/producer/producer.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import {
-  type Failure,
+  exit,
+  Failure,
   failureOf,
   noSuchPartition,
   readFailure,
@@ -39,7 +40,7 @@ interface Tally {
 
 /** Writes every line as a record. After a failure, it still waits for the records that are in flight. */
 export async function produce(topic: string, files: readonly string[], flags: ProduceFlags): Promise<void> {
-  if (flags.transaction === true && flags.acks !== 'all') throw usageFailure('--transaction needs --acks all.')
+  checkFlags(files, flags)
   const work = async (cluster: Cluster, timeoutMs: number): Promise<void> => {
     await checkTopic(cluster, topic, flags.partition, timeoutMs)
     const encode = await encoderFor(cluster, topic, flags, timeoutMs)
@@ -82,7 +83,7 @@ export async function produce(topic: string, files: readonly string[], flags: Pr
     try {
       await sendAll(producer, pace, topic, files, { ...flags, encoder: encode }, tally)
     } catch (error) {
-      inputFailure = error instanceof Error ? error : new Error(String(error))
+      inputFailure = inputFailureOf(error)
     }
     await producer.flush()
     const isComplete = tally.failure === undefined && inputFailure === undefined
@@ -97,6 +98,17 @@ export async function produce(topic: string, files: readonly string[], flags: Pr
   return withCluster(flags, work, withoutSuspensions(systemClock))
 }
 
+function checkFlags(files: readonly string[], flags: ProduceFlags): void {
+  const { input, keyField } = flags
+  if (flags.transaction === true && flags.acks !== 'all') throw usageFailure('--transaction needs --acks all.')
+  if (keyField !== undefined && (input !== 'csv' || flags.key !== undefined))
+    throw usageFailure('--key-field needs --input csv, and cannot be used with --key.')
+  if (input === 'csv' && (flags.keySeparator ?? flags.nullValue) !== undefined)
+    throw usageFailure('--input csv cannot be used with --key-separator or --null-value.', '--key-field selects the key.')
+  if ((input ?? flags.json ?? flags.quiet) === undefined && files.some((file) => /\.[ct]sv$/i.test(file)))
+    say('samsa: every line becomes a record, including a header. --input csv stores rows as JSON objects instead.')
+}
+
 /** Loads the code for schemas only if a flag asks for them. */
 async function encoderFor(
   cluster: Cluster,
@@ -104,8 +116,8 @@ async function encoderFor(
   flags: ProduceFlags,
   timeoutMs: number,
 ): Promise<RecordEncoder | undefined> {
-  const { encode, subject, schema, schemaVersion, message, keySubject, registry } = flags
-  if ([encode, subject, schema, schemaVersion, message, keySubject, registry].every((flag) => flag === undefined))
+  const { encode, subject, schema, schemaVersion, message, keySubject, registry, proto } = flags
+  if ([encode, subject, schema, schemaVersion, message, keySubject, registry, proto].every((flag) => flag === undefined))
     return undefined
   return (await import('./encoding.ts')).openRecordEncoder(cluster, topic, flags, timeoutMs)
 }
@@ -142,10 +154,20 @@ async function sendAll(
     key: flags.key,
     headers: flags.header ?? [],
     partition: flags.partition,
+    ignoresPartitions: flags.ignorePartitions === true,
   }
   const read = recordReader(format)
   if (files.length === 0 && process.stdin.isTTY) say(`Type one record per line, and end with Ctrl-D.`)
   for (const file of files.length === 0 ? ['-'] : files) {
+    if (flags.input === 'csv') {
+      for (const { line, key, value } of await (await import('./csv-input.ts')).readCsv(file, flags.keyField)) {
+        const record = { ...read(value, line), value, ...(key === undefined ? {} : { key }) }
+        await producer.append(topic, encoder?.(record, line) ?? record)
+        await pace.sent(value.length)
+        if (tally.failure !== undefined) return
+      }
+      continue
+    }
     const input = lines(open(file))
     let hasWarned = format.json || encoder !== undefined
     for await (const batch of format.json ? objectLines(input, inputName(file)) : input) {
@@ -237,6 +259,15 @@ function summarize(topic: string, flags: ProduceFlags, tally: Tally): void {
     const to = tally.partitions.size === 0 ? '' : `, ${plural(tally.partitions.size, 'partition')}`
     say(`${plural(tally.records, 'record')} to "${topic}"${to}, ${bytes(tally.bytes)}, in ${took}${acknowledged}.`)
   }
+}
+
+function inputFailureOf(error: unknown): Error {
+  if (error instanceof ResponseError && error.detail?.includes('has no partition') === true)
+    return new Failure(exit.notFound, error.detail, {
+      advice: 'Add --ignore-partitions to place the records of an export by their keys.',
+      cause: error,
+    })
+  return error instanceof Error ? error : new Error(String(error))
 }
 
 function deliveryFailure(topic: string, tally: Tally): Failure {

@@ -15,6 +15,8 @@ export interface InputFormat {
   readonly key: string | undefined
   readonly headers: readonly (readonly [string, string])[]
   readonly partition: number | undefined
+  /** Whether the partitions in JSON input are ignored. */
+  readonly ignoresPartitions?: boolean
 }
 
 /** A batch of consecutive lines. All lines except the first are slices of the same buffer. */
@@ -75,6 +77,12 @@ export function recordReader(format: InputFormat): (line: Buffer, lineNumber: nu
       : { headers: format.headers.map(([key, value]) => ({ key, value: Buffer.from(value) })) }),
     ...(format.partition === undefined ? {} : { partition: format.partition }),
   }
+  if (format.json && format.ignoresPartitions === true && format.partition === undefined)
+    return (line, number) => {
+      if (isBlank(line)) return undefined
+      const { partition: _, ...record } = jsonRecord(line, number, base)
+      return record
+    }
   if (format.json) return (line, number) => (isBlank(line) ? undefined : jsonRecord(line, number, base))
   const nullValue = format.nullValue === undefined ? undefined : Buffer.from(format.nullValue)
   const valueOf = (value: Buffer): Buffer | null => (nullValue?.equals(value) === true ? null : value)

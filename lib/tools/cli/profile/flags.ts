@@ -17,11 +17,12 @@ export const declareProfileCreate = (profile: CliCommand) =>
     .option('-b, --bootstrap <addresses>', 'HOST:PORT[,HOST:PORT]… (default: bootstrap.servers in --command-config)')
     .option(
       '--command-config <file>',
-      'client properties of Java or librdkafka, whose TLS and SASL settings are copied',
+      'client properties of Java or librdkafka, whose TLS, SASL and registry settings are copied',
     )
     .option(...registryOption)
     .option('--read-only', 'reject all commands that can change the cluster')
-    .option('--replace', 'replace the profile if it exists')
+    .option('--read-write', 'with --replace, make a read-only profile writable')
+    .option('--replace', 'replace the profile if it exists; a read-only profile stays read-only')
     .examples('samsa profile create prod --bootstrap kafka:9094 --command-config client.properties --read-only')
 
 export type ProfileCreateFlags = FlagsOf<typeof declareProfileCreate>
@@ -30,6 +31,7 @@ export const declareProfileUse = (profile: CliCommand) =>
   declareProfileCommand(profile, 'use', 'select the profile for commands that find no other cluster')
     .argument('[name]', 'name of the profile')
     .option('--none', 'select no profile')
+    .option('--forget-local', 'allow destructive commands in this folder, although it had a local cluster')
     .examples('samsa profile use staging', 'samsa profile use --none')
 
 export type ProfileUseFlags = FlagsOf<typeof declareProfileUse>

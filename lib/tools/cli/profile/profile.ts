@@ -1,7 +1,6 @@
 /** `samsa profile create|list|use|delete` */
 import { resolve } from 'node:path'
-import { clientDepsOf } from '../../common/client-config.ts'
-import { bootstrapIn, type ClientProperties, readClientProperties } from '../../common/client-properties.ts'
+import { bootstrapIn, type ClientProperties, readClientProperties, ignoredKeys, isSecurityKey } from '../../common/client-properties.ts'
 import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import { defaultDir } from '../../local-cluster/cluster-files.ts'
 import { print, printJson, say, table } from '../shared/output.ts'
@@ -9,11 +8,15 @@ import { parseAddresses } from '../shared/with-cluster.ts'
 import { describeTarget, resolveTarget } from '../target/resolve.ts'
 import type { ProfileCreateFlags, ProfileFlags, ProfileUseFlags } from './flags.ts'
 import { type Profile, profilesPath, readProfiles, requireProfile, updateProfiles } from './profiles-file.ts'
+import { registryUrls } from '../../common/registry-properties.ts'
+import { credentialsOf } from '../target/credentials.ts'
+import { forgetLocalClusters } from '../target/local-folders.ts'
 
 /** Saves a profile. It does not become the current one, because that would redirect other commands. */
 export async function profileCreate(name: string, flags: ProfileCreateFlags): Promise<void> {
   if (!/^\w[\w.-]*$/.test(name))
     throw usageFailure(`"${name}" is not a valid profile name.`, 'Use letters, digits, ".", "_" and "-".')
+  if (flags.readOnly === true && flags.readWrite === true) throw usageFailure('specify either --read-only or --read-write.')
   const given = flags.commandConfig === undefined ? {} : readClientProperties(flags.commandConfig)
   const bootstrap = flags.bootstrap ?? bootstrapIn(given)
   if (bootstrap === undefined)
@@ -21,24 +24,35 @@ export async function profileCreate(name: string, flags: ProfileCreateFlags): Pr
   const properties = securityProperties(given)
   // Reject invalid settings now, instead of at their first use.
   parseAddresses(bootstrap)
-  clientDepsOf(properties, flags.commandConfig ?? name)
-  const profile = { name, bootstrap, properties, registry: flags.registry, readOnly: flags.readOnly === true }
+  const registry = flags.registry ?? (given['schema.registry.url'] || undefined)
+  await credentialsOf(properties, flags.commandConfig ?? name)
+  const profile = { name, bootstrap, properties, registry, readOnly: flags.readOnly === true }
+  const dropped = ignoredKeys(given)
+  const notes = dropped.length === 0 ? [] : [`These settings have no effect, and were not saved: ${dropped.join(', ')}.`]
   await updateProfiles((before) => {
-    const others = before.profiles.filter((other) => other.name !== name)
-    if (others.length < before.profiles.length && flags.replace !== true)
+    const old = before.profiles.find((other) => other.name === name)
+    if (old !== undefined && flags.replace !== true)
       throw new Failure(exit.conflict, `profile "${name}" already exists.`, { advice: 'Add --replace to replace it.' })
+    if (old?.readOnly === true && (flags.readOnly ?? flags.readWrite) === undefined) {
+      profile.readOnly = true
+      notes.push('The profile stays read-only. --read-write makes it writable.')
+    }
+    if (old?.registry !== undefined && registry === undefined)
+      notes.push(`The profile no longer uses the registry at ${summaryOf(old).registry}. --registry adds it again.`)
+    const others = before.profiles.filter((other) => other !== old)
     return { ...before, profiles: [...others, profile].sort((a, b) => (a.name < b.name ? -1 : 1)) }
   })
+  for (const note of notes) say(note)
   if (flags.json === true) return printJson(summaryOf(profile))
   print(`Saved profile "${name}" in ${profilesPath()}.`)
   say(`Select it with --profile ${name}, SAMSA_PROFILE=${name} or "samsa profile use ${name}".`)
 }
 
-/** Returns the TLS and SASL settings, with paths that work in every directory. */
+/** Returns the TLS and authentication settings, with paths that work in every directory. */
 function securityProperties(properties: ClientProperties): ClientProperties {
   return Object.fromEntries(
     Object.entries(properties)
-      .filter(([key]) => /^(security|sasl|ssl|enable\.ssl)\./.test(key))
+      .filter(([key]) => isSecurityKey(key))
       .map(([key, value]) => [
         key,
         key.endsWith('.location') && !['', 'probe'].includes(value) ? resolve(value) : value,
@@ -49,7 +63,8 @@ function securityProperties(properties: ClientProperties): ClientProperties {
 /** Returns the parts of a profile that are not secret. */
 function summaryOf({ name, bootstrap, properties, registry, readOnly }: Profile) {
   const protocol = properties['security.protocol']?.toUpperCase() ?? 'PLAINTEXT'
-  return { name, bootstrap, protocol, registry: registry?.replace(/\/\/.*@/, '//') ?? null, readOnly }
+  const urls = registry && registryUrls(registry).map((url) => url.replace(/(^\w+:\/\/)?.*@/, '$1')).join()
+  return { name, bootstrap, protocol, registry: urls ?? null, readOnly }
 }
 
 export async function profileList(flags: ProfileFlags): Promise<void> {
@@ -70,6 +85,7 @@ export async function profileUse(name: string | undefined, flags: ProfileUseFlag
     ...before,
     current: name === undefined ? null : requireProfile(before, name).name,
   }))
+  if (flags.forgetLocal === true) await forgetLocalClusters()
   if (flags.json === true) printJson({ current: name ?? null })
   else print(name === undefined ? 'There is no current profile now.' : `The current profile is "${name}".`)
   if (name === undefined) return

@@ -10,12 +10,13 @@ import { writeAtomically } from '../../local-cluster/cluster-state.ts'
 import { withDirectoryLock } from '../../local-cluster/directory-lock.ts'
 import { isObject } from '../shared/partition-list.ts'
 import { createDirectory } from '../../../platform/durable-files.ts'
+import { describeJsonError } from '../../../common/json-syntax.ts'
 
 /** A named cluster. */
 export interface Profile {
   readonly name: string
   readonly bootstrap: string
-  /** The TLS and SASL settings. Their paths are absolute. */
+  /** The TLS and authentication settings of the brokers and the registry. Their paths are absolute. */
   readonly properties: ClientProperties
   /** The URL of a separate schema registry, which may contain a password. */
   readonly registry?: string | undefined
@@ -45,33 +46,38 @@ export function readProfiles(): Profiles {
     throw new Failure(exit.denied, `other users have access to ${path}, which can contain passwords.`, {
       advice: `Restrict it with: chmod 600 ${quoteForShell(path)}`,
     })
-  try {
-    const contents: unknown = JSON.parse(text)
-    if (isProfiles(contents)) return contents
-  } catch {
-    // Invalid JSON is reported below.
-  }
+  const problem = problemOf(text)
+  if (problem === undefined) return JSON.parse(text) as Profiles
   throw new Failure(exit.failed, `${path} is not a valid profiles file.`, {
-    advice: 'Correct it, or move it away and create the profiles again.',
+    advice: `${problem}.\nCorrect it, or move it away and create the profiles again.`,
   })
 }
 
-function isProfiles(contents: unknown): contents is Profiles {
-  if (!isObject(contents)) return false
+function problemOf(text: string): string | undefined {
+  let contents: unknown
+  try {
+    contents = JSON.parse(text)
+  } catch {
+    // Only the position is shown, because the description may quote a password.
+    return `It has invalid JSON in ${/line \d+/.exec(describeJsonError(text))?.[0] ?? 'line 1'}`
+  }
+  if (!isObject(contents)) return 'It must contain a JSON object'
   const { version, current, profiles } = contents
-  return (
-    version === 1 &&
-    (current === null || typeof current === 'string') &&
-    Array.isArray(profiles) &&
-    profiles.every(isProfile)
-  )
+  if (version !== 1) return '"version" must be 1'
+  if (current !== null && typeof current !== 'string') return '"current" must be a string or null'
+  if (!Array.isArray(profiles)) return '"profiles" must be an array'
+  const problems = profiles.map(profileProblem)
+  const index = problems.findIndex((problem) => problem !== undefined)
+  return index < 0 ? undefined : `In profile ${index + 1}, ${problems[index]}`
 }
 
-function isProfile(profile: unknown): boolean {
-  if (!isObject(profile)) return false
+function profileProblem(profile: unknown): string | undefined {
+  if (!isObject(profile)) return 'an object is expected'
   const { name, bootstrap, properties, registry = '', readOnly } = profile
-  if (!isObject(properties) || typeof readOnly !== 'boolean') return false
-  return [name, bootstrap, registry, ...Object.values(properties)].every((value) => typeof value === 'string')
+  if (!isObject(properties)) return '"properties" must be an object'
+  if (typeof readOnly !== 'boolean') return '"readOnly" must be true or false'
+  const invalid = Object.entries({ ...properties, name, bootstrap, registry }).find(([, value]) => typeof value !== 'string')
+  return invalid && `"${invalid[0]}" must be a string`
 }
 
 /** Returns the profile with this name. Throws Failure. */

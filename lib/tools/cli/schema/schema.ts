@@ -1,5 +1,5 @@
 /** The subcommands of `samsa schema`. They use only the REST API, so they work with any compatible registry. */
-import { openRegistry } from '../../../client/schemas/open-registry.ts'
+import { openBuiltInRegistry, openRegistry } from '../../../client/schemas/open-registry.ts'
 import {
   type CheckResult,
   RegistryClient,
@@ -20,14 +20,17 @@ import { print, printJson, say, table } from '../shared/output.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import type { CheckFlags, DeleteFlags, ListFlags, RegisterFlags, SetFlags, ShowFlags, TakeoverFlags } from './flags.ts'
 import { registryUrl } from '../shared/registry-flags.ts'
+import { resolveTarget } from '../target/resolve.ts'
 
-/** Runs `work` with the registry at `--registry`, which needs no cluster, or else with the cluster's registry. */
-function withRegistry<Result>(
+/** Runs `work` with a separate registry, which needs no broker, or else with the cluster's registry. */
+async function withRegistry<Result>(
   flags: ClientFlags & { readonly registry?: string },
   work: (registry: RegistryClient) => Promise<Result>,
 ): Promise<Result> {
   const url = registryUrl(flags)
   if (url !== undefined) return work(new RegistryClient(urlTransport(url, flags.timeout * 1000)))
+  const { registry } = await (await resolveTarget(flags)).credentials()
+  if (registry !== undefined) return work(new RegistryClient(registry(flags.timeout * 1000)))
   return withCluster(flags, (cluster, timeoutMs) => work(openRegistry(cluster, undefined, timeoutMs)))
 }
 
@@ -167,7 +170,7 @@ export async function schemaDelete(subject: string, version: number | undefined,
 export async function schemaTakeover(flags: TakeoverFlags): Promise<void> {
   const query = `dryRun=${flags.dryRun === true}${flags.skipIds === undefined ? '' : `&skipIds=${flags.skipIds}`}`
   const result = await withCluster(flags, (cluster, timeoutMs) =>
-    openRegistry(cluster, undefined, timeoutMs).request<{ changed: boolean; skippedIds?: number }>(
+    openBuiltInRegistry(cluster, timeoutMs).request<{ changed: boolean; skippedIds?: number }>(
       'POST',
       `/v1/takeover?${query}`,
     ),

@@ -5,6 +5,7 @@
 import type { Command } from 'commander'
 import { usageFailure } from '../../common/failure.ts'
 import { withKafkaDefaults } from './kafka-tools.ts'
+import { withoutKafkaProperties } from './kafka-properties.ts'
 
 /** Commands whose first argument, or all of them, are existing topics. */
 export const takesTopics: Readonly<Record<string, 'first' | 'all'>> = {
@@ -62,6 +63,8 @@ const subcommandSynonyms: Readonly<Record<string, readonly string[]>> = {
 
 const topicCommand = (name: string): string => `Use "samsa topic ${name}" for a topic.`
 
+const singleNodeAdvice = 'For one node of a local cluster, use "samsa chaos stop NODE" and "samsa chaos start NODE".'
+
 /** Advice for ambiguous words that could mean several commands. */
 const advice: Readonly<Record<string, string>> = {
   ls: 'Use "samsa topic list", "samsa group list", or "samsa ps" for clusters.',
@@ -73,6 +76,12 @@ const advice: Readonly<Record<string, string>> = {
   alter: topicCommand('alter'),
   kill: 'Use "samsa down" to stop the cluster, or "samsa chaos kill" for a single node.',
   run: 'Use "samsa exec -- COMMAND" to run a command with a cluster, or "samsa up" to start one.',
+  health: 'Use "samsa status".',
+  'cluster health': 'Use "samsa status".',
+  'cluster status': 'Use "samsa status".',
+  'node stop': singleNodeAdvice,
+  'node restart': singleNodeAdvice,
+  'node kill': singleNodeAdvice,
   nodes: 'Use "samsa status".',
   brokers: 'Use "samsa cluster describe".',
 }
@@ -93,6 +102,13 @@ const foreignOptions: Readonly<Record<string, readonly string[]>> = {
   '--replicas': ['--replication-factor'],
   '--tail': ['--lines'],
   '--to-datetime': ['--to-time'],
+  '--consumer.config': ['--command-config'],
+  '--producer.config': ['--command-config'],
+  '--formatter-property': ['--property'],
+  '--compression-codec': ['--codec'],
+  '--under-replicated-partitions': ['--under-replicated'],
+  '--unavailable-partitions': ['--offline'],
+  '--under-min-isr-partitions': ['--under-min-isr'],
 }
 
 /** Common options that take a value. */
@@ -106,6 +122,8 @@ const optionsWithValue = [
   '--profile',
   '--dir',
   '--timeout',
+  '--topic',
+  '--group',
 ]
 
 /** Whether the command line is `samsa --help --all` or `samsa --all`. Some commands have an unrelated --all option. */
@@ -144,10 +162,30 @@ export function normalizeArguments(program: Command, typed: readonly string[]): 
   // "log 2" and "log -f" mean "samsa logs".
   const isAlone = Object.hasOwn(alone, lastName) && (rest.length === 0 || /^\d/.test(unknown))
   if (isAlone) return [...(alone[lastName] ?? []), ...early, ...rest]
-  if (path.length === 0 && Object.hasOwn(advice, unknown))
-    throw usageFailure(`there is no command "${unknown}".`, advice[unknown])
+  rejectMisuse(path.join(' '), unknown, [...early, ...rest])
+  if (path[0] === 'page') return pageOrConsole([...early, ...rest])
   const options = declaredOptions(command, path.join(' '), [...early, ...rest])
-  return isKafkaTool ? withKafkaDefaults(path, options) : [...path, ...options]
+  return isKafkaTool ? withKafkaDefaults(path, withoutKafkaProperties(path.join(' '), options)) : [...path, ...options]
+}
+
+/** Throws Failure for a command line that cannot work, and whose intention is known. */
+function rejectMisuse(name: string, next: string, words: readonly string[]): void {
+  const typed = `${name} ${next}`.trim()
+  if (Object.hasOwn(advice, typed)) throw usageFailure(`there is no command "${typed}".`, advice[typed])
+  if (/^(up|down|restart) \d+$/.test(typed)) throw usageFailure(`"samsa ${name}" applies to all nodes.`, singleNodeAdvice)
+  if (name === 'top' && words.some((word) => /^--profile(=|$)/.test(word)))
+    throw usageFailure(
+      '"samsa top" reads the HTTP listeners of the nodes, whose addresses a profile does not have.',
+      'Pass their URLs, or use "samsa ui --profile NAME".',
+    )
+}
+
+/** `samsa ui` prints the URL of a local cluster, and runs `samsa http` for any other cluster. */
+function pageOrConsole(typed: readonly string[]): readonly string[] {
+  const words = typed.flatMap((word) => (word.startsWith('--profile=') ? flagAndValue(word) : word))
+  if (!words.some((word) => /^(--profile$|-b|--bootstrap)/.test(word))) return ['page', ...words]
+  const first = words.indexOf('--profile')
+  return ['http', '--port', '0', ...words.map((word, index) => (word === '--profile' && index > first ? '--with-profile' : word))]
 }
 
 function isHelpFlag(word: string | undefined): boolean {

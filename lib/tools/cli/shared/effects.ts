@@ -6,8 +6,11 @@ import { assert } from '../../../common/assert.ts'
 import { faultsIn, repairs } from '../../../common/fault-table.ts'
 import { isDiskLoss } from '../../chaos/core/schedule.ts'
 
-/** A command `destroys` if it can remove data, offsets or permissions that no other command brings back. */
-export type Effect = 'reads' | 'changes' | 'destroys'
+/**
+ * A command `destroys` if it can remove data, offsets or permissions that no other command brings back. A command that
+ * `serves` requests enforces a read-only profile itself, by the effect of each request.
+ */
+export type Effect = 'reads' | 'changes' | 'destroys' | 'serves'
 
 /** The parsed flags of any command, with its positional arguments in `operands`. */
 export type Invocation = Readonly<Record<string, unknown>>
@@ -32,7 +35,8 @@ const destroys = (parent: string, ...names: readonly string[]) => all<Effect>('d
 /** The effects by command name. A command that only writes a new file, such as a backup, counts as reading. */
 export const effects: Readonly<Record<string, Rule<Effect>>> = {
   ...reads('', 'status', 'logs', 'sql', 'explain', 'ps', 'page', 'top', 'dump', 'lag', 'completion', 'complete'),
-  ...changes('', 'up', 'restart', 'exec', 'fixture', 'produce', 'http'),
+  ...changes('', 'up', 'restart', 'exec', 'fixture', 'produce'),
+  http: 'serves',
   consume: ({ group, shareGroup }) => ((group ?? shareGroup) === undefined ? 'reads' : 'changes'),
   down: withFlag('wipe', 'destroys', 'changes'),
   redrive: withFlag('execute', 'changes'),

@@ -43,3 +43,18 @@ export function stateCell({ nodes }: Assessment, id: number): string {
   const state = nodes.find((node) => node.id === id)?.state ?? 'unknown'
   return styled(state, styles[state] ?? 'yellow')
 }
+
+/** Says which writes fail during an outage. */
+export function outageLines({ rating, problems }: Assessment): readonly string[] {
+  if (rating !== 'outage') return []
+  return Object.entries(failingWrites)
+    .filter(([cause]) => problems.some(({ kind }) => kind === cause))
+    .map(([, text]) => styled(text, 'red'))
+}
+
+const failingWrites = {
+  noController: 'Writes fail with acks=all if an in-sync replica is down, because no controller can remove it.',
+  offline: 'Writes fail in the partitions without a leader.',
+  underMinIsr: 'Writes fail with acks=all in the partitions below min.insync.replicas.',
+  diskFull: 'Writes fail in the partitions whose leader has a full disk.',
+} satisfies Partial<Record<Problem['kind'], string>>

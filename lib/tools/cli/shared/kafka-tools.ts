@@ -1,6 +1,7 @@
 /** Makes a command that is called by the name of one of Kafka's tools select what that tool would select. */
 import type { Cluster } from '../../../client/cluster.ts'
 import { usageFailure } from '../../common/failure.ts'
+import { say } from './output.ts'
 
 /** The hidden flag that marks topic names as the regular expressions of kafka-topics.sh. */
 export const kafkaNamesFlag = '--kafka-names'
@@ -10,13 +11,14 @@ export function withKafkaDefaults(path: readonly string[], words: readonly strin
   const isFlag = (word: string, flag: string): boolean => word === flag || word.startsWith(`${flag}=`)
   const unless = (flags: readonly string[], ...added: readonly string[]): readonly string[] =>
     flags.some((flag) => words.some((word) => isFlag(word, flag))) ? [] : added
+  const without = (...flags: readonly string[]): readonly string[] => words.filter((word) => !flags.includes(word))
   switch (path.join(' ')) {
     case 'topic list':
-      return [...path, ...unless(['--json', '--quiet', '-q'], '--quiet', '--internal'), ...words]
+      return [...path, ...unless(['--json', '--quiet', '-q'], '--quiet', ...unless(['--exclude-internal'], '--internal')), ...without('--exclude-internal')]
     case 'topic describe':
     case 'topic alter':
     case 'topic delete':
-      return [...path, kafkaNamesFlag, ...words]
+      return [...path, kafkaNamesFlag, ...without('--exclude-internal')]
     case 'group list':
       return [
         ...path,
@@ -24,12 +26,18 @@ export function withKafkaDefaults(path: readonly string[], words: readonly strin
         ...unless(['--json', '--type'], '--type', 'classic,consumer'),
         ...words,
       ]
-    case 'group describe':
-      return words.includes('--json') ? [...path, ...words] : ['group', 'lag', ...words]
+    case 'group members':
+      return [...path, ...without('--describe')]
+    case 'group describe': {
+      const rest = without('--members', '--state', '--offsets', '--all-groups')
+      if (words.includes('--members')) return ['group', 'members', ...rest]
+      if (words.includes('--all-groups')) return ['group', ...(words.includes('--state') ? ['list'] : ['lag', '--by', 'partition']), ...rest]
+      return ['group', words.includes('--json') || words.includes('--state') ? 'describe' : 'lag', ...rest]
+    }
     case 'consume':
       return [
         ...path,
-        ...unless(['--from', '--exit-at-end', '-e', '--share-group'], '--from', 'end'),
+        ...unless(['--from', '--until', '--exit-at-end', '-e', '--share-group'], '--from', 'end'),
         ...unless(['--isolation', '--share-group'], '--isolation', 'uncommitted'),
         ...words,
       ]
@@ -39,7 +47,7 @@ export function withKafkaDefaults(path: readonly string[], words: readonly strin
 }
 
 /**
- * Throws Failure if kafka-topics.sh could select other topics than the named ones. Expanding the expressions instead
+ * Throws Failure for a name that makes sense only as a regular expression. Expanding the expressions instead
  * would make existing scripts delete more than before.
  */
 export async function rejectKafkaPatterns(
@@ -55,7 +63,9 @@ export async function rejectKafkaPatterns(
     const expression = new RegExp(`^${name}$`)
     const { topics } = await cluster.retry(timeoutMs, () => cluster.metadata(null))
     const other = topics.find((topic) => topic.name !== name && expression.test(topic.name))
-    if (other !== undefined)
-      throw usageFailure(`for Kafka's tool, "${name}" also matches topic "${other.name}".`, advice)
+    if (other === undefined) continue
+    const difference = `for Kafka's tool, "${name}" also matches topic "${other.name}".`
+    if (!topics.some((topic) => topic.name === name)) throw usageFailure(difference, advice)
+    say(`samsa: warning: ${difference} This command uses only "${name}".`)
   }
 }

@@ -13,7 +13,7 @@ export const registryOption = [
   },
 ] as const
 
-/** Returns the URL of the registry that the flag or the profile names, or undefined for the cluster's own registry. */
+/** Returns the URL of the registry that replaces the target's own registry, if any. */
 export function registryUrl(flags: ClientFlags & { readonly registry?: string }): string | undefined {
-  return flags.registry ?? flags.selectedProfile?.registry
+  return flags.registry
 }

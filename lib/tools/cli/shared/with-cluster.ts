@@ -105,7 +105,7 @@ export async function withCluster<T>(
     connectTimeoutMs: Math.min(10_000, timeoutMs),
     requestTimeoutMs: Math.max(1000, timeoutMs),
   }
-  const deps = credentials()
+  const deps = await credentials()
   const cluster = new Cluster(options, { ...deps, clock: clock ?? deps.clock })
   try {
     return await work(cluster, await untilConnected(cluster, timeoutMs))
@@ -151,7 +151,7 @@ export async function tryRequest<T>(
   try {
     const { addresses, credentials } = await bootstrapOf(flags)
     const times = { connectTimeoutMs: quickMs, requestTimeoutMs: quickMs }
-    cluster = new Cluster({ bootstrap: parseAddresses(addresses), clientId: 'samsa-cli', ...times }, credentials())
+    cluster = new Cluster({ bootstrap: parseAddresses(addresses), clientId: 'samsa-cli', ...times }, await credentials())
     return await request(cluster, quickMs)
   } catch {
     return undefined
@@ -167,7 +167,7 @@ export async function withLikelyCause(failure: Failure, flags: TargetFlags): Pro
   const { exitCode, advice, cause, missing, message } = failure
   if (exitCode === exit.denied) {
     const { credentials } = await resolveTarget(flags)
-    const user = credentials().login?.user
+    const user = (await credentials()).login?.user
     return user === undefined
       ? failure
       : failure.with({ message: withUser(message, user), advice: withUser(advice ?? '', user) || undefined })

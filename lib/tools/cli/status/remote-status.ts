@@ -10,7 +10,7 @@ import type { StatusFlags } from './flags.ts'
 import { storeNotes } from './store-notes.ts'
 import { type LocalProcess, withHealth } from '../../../client/health/collector.ts'
 import type { NodeFacts } from '../../../common/health/facts.ts'
-import { clusterFlagsOf, problemLines, stateCell, warningLines } from '../shared/health-text.ts'
+import { clusterFlagsOf, problemLines, stateCell, warningLines, outageLines } from '../shared/health-text.ts'
 import { resolveTarget } from '../target/resolve.ts'
 import { dutiesOf, exitCodeOfWarnings, type NodeDuties, sharedView, type SharedView } from './shared-view.ts'
 
@@ -28,6 +28,11 @@ interface RemoteView extends SharedView {
   readonly bootstrap: string
   readonly clusterId: string | null
   readonly nodes: readonly RemoteNode[]
+  /**
+   * The running brokers that do not respond at their advertised addresses. They are not warnings, which affect the exit
+   * code, because a health check inside a container often cannot reach the address that clients use.
+   */
+  readonly unreachableAddresses: readonly { readonly id: number; readonly address: string }[]
 }
 
 /** Shows the nodes and problems. The exit code is 3 if the quorum or a node is down, and 1 for any other problem. */
@@ -71,6 +76,11 @@ export function viewRemoteCluster(
       clusterId,
       ...sharedView(current),
       nodes,
+      unreachableAddresses: members.flatMap(({ id, address, contact, isFollowing, isOnlyAtBootstrap }) =>
+        address !== null && (isOnlyAtBootstrap === true || (isFollowing === true && contact !== 'responds'))
+          ? { id, address: formatAddress(address) }
+          : [],
+      ),
     }
   })
 }
@@ -85,7 +95,12 @@ function show(view: RemoteView, clusterFlag: string): void {
   const trouble = health.rating === 'unknown' ? styled('in an unknown state', 'yellow') : styled('not healthy', 'red')
   print(`Cluster ${clusterId ?? '(no id)'} is ${healthy ? styled('healthy', 'green') : trouble}.`)
   for (const line of problemLines(health.problems, clusterFlag)) print(`  ${line}`)
-  for (const line of [...quarantineWarnings(quarantine), ...storeNotes(stores, clusterFlag)])
+  for (const line of outageLines(health)) print(`  ${line}`)
+  const unreachable = view.unreachableAddresses.map(
+    ({ id, address }) =>
+      `Node ${id} cannot be reached from here at its advertised address ${address}, so clients on this machine cannot use it. Check advertised.listeners.`,
+  )
+  for (const line of [...unreachable, ...quarantineWarnings(quarantine), ...storeNotes(stores, clusterFlag)])
     print(`  ${styled(line, 'yellow')}`)
   for (const line of warningLines(health, clusterFlag)) print(`  ${line}`)
   print(`Bootstrap: ${bootstrap}`)

@@ -44,7 +44,7 @@ export function sharedView({ health, quorum, topics, forks, nodes }: Observation
     health,
     healthy: health.rating === 'healthy',
     problems: health.problems.map(({ message }) => message),
-    findings: health.problems,
+    findings: [...health.problems, ...explainedFencings(health, nodes)],
     warnings: health.warnings,
     quorum: quorum && {
       leaderId: quorum.leaderId,
@@ -58,6 +58,21 @@ export function sharedView({ health, quorum, topics, forks, nodes }: Observation
     stores: nodes.flatMap(({ store }) => store ?? []),
     verdicts: nodes.flatMap(({ verdicts }) => verdicts ?? []),
   }
+}
+
+/** `health` reports only the cause of a fencing, such as a dead node. Monitors also select `findings` by the fencing. */
+function explainedFencings({ problems }: Assessment, nodes: readonly NodeFacts[]): Assessment['problems'] {
+  const isListed = (id: number): boolean =>
+    problems.some((problem) => ['fenced', 'fork'].includes(problem.kind) && problem.nodes.includes(id))
+  return nodes
+    .filter(({ id, fenced }) => fenced === true && !isListed(id))
+    .map(({ id, contact }) => ({
+      kind: 'fenced',
+      nodes: [id],
+      summary: `Node ${id} is ${contact === 'responds' ? 'fenced' : 'down'}`,
+      message: `Broker ${id} is fenced: it is down, or cannot reach the active controller.`,
+      command: null,
+    }))
 }
 
 export function dutiesOf({ id, address }: NodeFacts, { quorum, partitions }: Observation): NodeDuties {

@@ -19,10 +19,11 @@ import { storeNotes } from './store-notes.ts'
 import { withCheckedTarget } from '../target/checks.ts'
 import { resolveTarget } from '../target/resolve.ts'
 import { outdatedWarnings } from '../../local-cluster/builds.ts'
-import { problemLines, stateCell, warningLines } from '../shared/health-text.ts'
+import { problemLines, stateCell, warningLines, outageLines } from '../shared/health-text.ts'
 import { exitCodeOfWarnings } from './shared-view.ts'
 import { isSlowness, type Problem } from '../../../common/health/problem.ts'
 import { describeFullDisks } from '../../../common/health/node-conditions.ts'
+import { advertisedAddresses } from '../../local-cluster/node-config.ts'
 
 /** Shows every node. The exit code is 3 if a node or the quorum is down, and 1 if a node is slow or impaired. */
 export async function status(given: StatusFlags): Promise<number> {
@@ -37,17 +38,19 @@ export async function status(given: StatusFlags): Promise<number> {
 async function localStatus(flags: StatusFlags): Promise<number> {
   const state = await requireState(flags.dir)
   const view = await viewCluster(state, flags.timeout * 1000)
-  if (flags.json === true) printJson(view)
-  else show(view, flags)
+  const advertised = advertisedAddresses(state)
+  if (flags.json === true) printJson({ ...view, advertised })
+  else show(view, advertised?.bootstrap, flags)
   if (view.quorum === null || view.nodes.some((node) => node.state !== 'running')) return exit.unreachable
   const isImpaired = view.health.nodes.some(({ state }) => state === 'impaired')
   return isImpaired || view.findings.some(isSlowness) ? exit.failed : exitCodeOfWarnings(view.warnings, flags)
 }
 
-function show(view: ClusterView, { wide }: StatusFlags): void {
+function show(view: ClusterView, container: string | undefined, { wide }: StatusFlags): void {
   const { dir, nodes, partitions, durability } = view
   print(`Cluster ${view.clusterId} in ${dir}`)
   print(`Bootstrap: ${view.bootstrap}`)
+  if (container !== undefined) print(`Container: ${container}`)
   const page = webUiUrl(nodes.filter(({ state }) => state === 'running'))
   if (page !== undefined) print(`Web UI: ${page}`)
   print(quorumLine(view))
@@ -57,6 +60,7 @@ function show(view: ClusterView, { wide }: StatusFlags): void {
       `Data${view.health.isCurrent ? '' : ' (last known state)'}: ${[...counts, ...problemsOf(partitions)].join(', ')}`,
     )
   }
+  for (const line of outageLines(view.health)) print(line)
   if (durability !== null) print(`Durability: ${durabilityLine(durability)}`)
   for (const warning of outdatedWarnings(view.outdatedNodes, dir)) print(styled(warning, 'yellow'))
   for (const warning of warningsOf(view)) print(warning)
@@ -78,7 +82,7 @@ function show(view: ClusterView, { wide }: StatusFlags): void {
 function nodeProblems(view: ClusterView): readonly Problem[] {
   const full = fullDisks(view)
   const down = view.health.nodes.filter(({ state }) => state === 'dead').map(({ id }) => id)
-  return view.findings.flatMap((problem) => {
+  return view.health.problems.flatMap((problem) => {
     const [id] = problem.nodes
     if (id === undefined) return problem.kind === 'unobserved' ? problem : []
     if (problem.kind !== 'diskFull' || !full.includes(id)) return problem

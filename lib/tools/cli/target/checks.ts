@@ -1,5 +1,5 @@
 /** Checks, before a command runs, that the selected cluster is the intended one and may be changed. */
-import { bootstrapIn, readClientProperties } from '../../common/client-properties.ts'
+import { bootstrapIn, readClientProperties, ignoredKeys } from '../../common/client-properties.ts'
 import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import { readState } from '../../local-cluster/cluster-state.ts'
 import { clusterOnPort, defaultPort, tryListen } from '../../local-cluster/port-search.ts'
@@ -17,6 +17,7 @@ import {
   variable,
 } from './resolve.ts'
 import { isSameCluster } from './same-cluster.ts'
+import { formerLocalFolders } from './local-folders.ts'
 
 /** How long a comparison of clusters may take if it can only lead to a warning. */
 const warningMs = 2000
@@ -24,6 +25,7 @@ const warningMs = 2000
 interface CheckedFlags extends TargetFlags {
   readonly timeout: number
   readonly json?: true
+  readonly verbose?: true
 }
 
 /** A cluster that the user has named, but that has not decided the selection. */
@@ -45,16 +47,18 @@ export async function withCheckedTarget<Flags extends CheckedFlags>(
   if (effect === undefined) return work(flags)
   const target = await resolveTarget(flags)
   rejectIfReadOnly(target, effect)
-  await checkMentions(target, effect, flags)
+  if (effect === 'destroys') rejectFallThrough(target, flags)
+  const isProtected = [target, ...(await checkMentions(target, effect, flags))].some(({ profile }) => profile?.readOnly)
+  if (flags.verbose === true) reportIgnoredKeys(target, flags)
   await announceImplicitChoice(target, effect, flags)
-  const code = await work({ ...flags, selectedProfile: target.profile })
+  const code = await work({ ...flags, selectedProfile: target.profile, isProtected })
   if (effect === 'destroys' && flags.json !== true) say(`Used ${describeTarget(target)}.`)
   return code
 }
 
 /** Throws Failure if the target is a read-only profile, and the effect may change its cluster. */
 export function rejectIfReadOnly({ profile }: Target, effect: Effect): void {
-  if (effect === 'reads' || profile?.readOnly !== true) return
+  if (effect === 'reads' || effect === 'serves' || profile?.readOnly !== true) return
   throw new Failure(exit.denied, `profile "${profile.name}" is read-only, and this command can change its cluster.`, {
     advice: 'Select another profile with --profile; "samsa profile list" shows all profiles.',
   })
@@ -64,21 +68,48 @@ function hasAddress({ bootstrap, bootstrapServer }: CheckedFlags): boolean {
   return (bootstrap ?? bootstrapServer) !== undefined
 }
 
-async function checkMentions(selected: Target, effect: Effect, flags: CheckedFlags): Promise<void> {
+/** Whether only `samsa profile use` has selected the target. */
+function isCurrentProfile({ source }: Target, flags: CheckedFlags): boolean {
+  return source === 'profile' && (flags.profile ?? variable('SAMSA_PROFILE')) === undefined
+}
+
+function rejectFallThrough(target: Target, flags: CheckedFlags): void {
+  const [folder] = isCurrentProfile(target, flags) ? formerLocalFolders() : []
+  if (folder === undefined) return
+  const name = target.profile?.name
+  throw usageFailure(
+    `the local cluster of ${folder} was removed, so this command would use ${describeTarget(target)}.`,
+    `Nothing was changed. Start a local cluster with "samsa up", or add --profile ${name}.\nIf this folder no longer has local clusters, run "samsa profile use ${name} --forget-local".`,
+  )
+}
+
+function reportIgnoredKeys({ state, profile }: Target, { commandConfig }: CheckedFlags): void {
+  const file = commandConfig ?? ((state ?? profile) === undefined ? variable('SAMSA_COMMAND_CONFIG') : undefined)
+  const keys = file === undefined ? [] : ignoredKeys(readClientProperties(file))
+  if (keys.length > 0) say(`samsa: these settings in ${file} have no effect: ${keys.join(', ')}.`)
+}
+
+/** Returns the mentioned targets that are the selected cluster. */
+async function checkMentions(selected: Target, effect: Effect, flags: CheckedFlags): Promise<readonly Target[]> {
+  const same: Target[] = []
   const timeoutMs = Math.min(Math.ceil(flags.timeout * 1000), effect === 'destroys' ? Infinity : warningMs)
   for (const { place, target } of await mentions(selected, flags)) {
     if (target !== undefined && (await isSameCluster(selected, target, timeoutMs))) {
       rejectIfReadOnly(target, effect)
+      same.push(target)
       continue
     }
     const named = `${place} ${target === undefined ? 'has no cluster' : `names the cluster at ${target.addresses}`}`
-    if (effect !== 'destroys') say(`samsa: warning: ${named}, but this command uses ${describeTarget(selected)}.`)
+    // A directory without a cluster is no alternative to the cluster that another flag names.
+    const isClear = target === undefined && (hasAddress(flags) || flags.profile !== undefined)
+    if (effect !== 'destroys' || isClear) say(`samsa: warning: ${named}, but this command uses ${describeTarget(selected)}.`)
     else
       throw usageFailure(
         `${named}, but this command would use ${describeTarget(selected)}.`,
         'Nothing was changed. Remove the flag or variable that you did not mean, or name the cluster with --bootstrap instead.',
       )
   }
+  return same
 }
 
 async function mentions(selected: Target, flags: CheckedFlags): Promise<readonly Mention[]> {
@@ -109,7 +140,7 @@ async function announceImplicitChoice(target: Target, effect: Effect, flags: Che
       say(`samsa: using ${describeTarget(target)}, which takes precedence over profile "${name}".`)
   }
   if (effect === 'reads') return
-  if (source === 'profile' && (flags.profile ?? variable('SAMSA_PROFILE')) === undefined)
+  if (isCurrentProfile(target, flags))
     say(`samsa: using ${describeTarget(target)}.`)
   if (source === 'default' && (await tryListen(defaultPort)) === 'EADDRINUSE') {
     const dir = await clusterOnPort(defaultPort)

@@ -1,11 +1,12 @@
 /** Selects the cluster that a command uses, together with the credentials that belong to it. */
 import { clientDeps } from '../../../client/api/open-cluster.ts'
 import type { ClientDeps } from '../../../client/deps.ts'
-import { clientDepsOf, readClientConfig } from '../../common/client-config.ts'
+import { readClientProperties } from '../../common/client-properties.ts'
 import { type ClusterState, readState } from '../../local-cluster/cluster-state.ts'
 import { localClientDeps } from '../../local-cluster/node-client.ts'
 import { defaultPort } from '../../local-cluster/port-search.ts'
 import { currentProfile, type Profile, readProfiles, requireProfile } from '../profile/profiles-file.ts'
+import { credentialsOf, registryOf } from './credentials.ts'
 
 /** The parts of the selection that are not flags of the command line, or have computed defaults. */
 export interface ComputedFlags {
@@ -16,6 +17,8 @@ export interface ComputedFlags {
   readonly prefersLocal?: boolean
   /** The profile that the command was checked with. A concurrent `samsa profile use` does not change it. */
   readonly selectedProfile?: Profile | undefined
+  /** Whether a read-only profile protects the selected cluster. */
+  readonly isProtected?: boolean
 }
 
 /** The flags that select a cluster. */
@@ -37,8 +40,8 @@ export interface Target {
   /** Set for a local cluster. */
   readonly state?: ClusterState
   readonly profile?: Profile
-  /** Returns the TLS and SASL settings. Throws Failure. */
-  readonly credentials: () => ClientDeps
+  /** Returns the TLS and SASL settings, and the separate schema registry. Throws Failure. */
+  readonly credentials: () => Promise<ClientDeps>
 }
 
 /** Returns an environment variable. An empty variable counts as not set. */
@@ -50,7 +53,13 @@ export function variable(name: `SAMSA_${string}`): string | undefined {
 export async function resolveTarget(flags: TargetFlags): Promise<Target> {
   const { commandConfig } = flags
   const target = await firstTarget(flags)
-  return commandConfig === undefined ? target : { ...target, credentials: () => readClientConfig(commandConfig) }
+  if (commandConfig === undefined) return target
+  const credentials = async (): Promise<ClientDeps> => {
+    const deps = await credentialsOf(readClientProperties(commandConfig), commandConfig)
+    const { properties = {}, registry } = target.profile ?? {}
+    return { ...deps, registry: (await registryOf(properties, registry)) ?? deps.registry }
+  }
+  return { ...target, credentials }
 }
 
 /** Scripts and fixtures that do not know about profiles keep their target, because all their choices come first. */
@@ -77,19 +86,19 @@ async function firstTarget(flags: TargetFlags): Promise<Target> {
 
 /** Returns the target for addresses from `place`, with the credentials in the file `config`. */
 export function addressTarget(addresses: string, place: string, config = variable('SAMSA_COMMAND_CONFIG')): Target {
-  const credentials = (): ClientDeps => (config === undefined ? clientDeps() : readClientConfig(config))
+  const credentials = async (): Promise<ClientDeps> => (config === undefined ? clientDeps() : credentialsOf(readClientProperties(config), config))
   return { source: 'address', addresses, origin: `from ${place}`, credentials }
 }
 
 /** Returns the target for a local cluster. `dir` is its directory as the user knows it. */
 export function localTarget(state: ClusterState, dir: string): Target {
-  const credentials = (): ClientDeps => localClientDeps(state.dir)
+  const credentials = async (): Promise<ClientDeps> => localClientDeps(state.dir)
   return { source: 'local', addresses: state.bootstrap, origin: `from the cluster in ${dir}`, state, credentials }
 }
 
 export function profileTarget(profile: Profile): Target {
   const place = `profile "${profile.name}"`
-  const credentials = (): ClientDeps => clientDepsOf(profile.properties, place)
+  const credentials = (): Promise<ClientDeps> => credentialsOf(profile.properties, place, profile.registry)
   return { source: 'profile', addresses: profile.bootstrap, origin: `from ${place}`, profile, credentials }
 }
 

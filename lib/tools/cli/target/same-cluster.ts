@@ -37,7 +37,7 @@ async function metadataOf(target: Target, timeoutMs: number): Promise<MetadataVi
   const bootstrap = await addressesOf(target)
   if (bootstrap.length === 0) return undefined
   const times = { connectTimeoutMs: timeoutMs, requestTimeoutMs: timeoutMs }
-  const cluster = new Cluster({ bootstrap, clientId: toolClientIds.control, ...times }, target.credentials())
+  const cluster = new Cluster({ bootstrap, clientId: toolClientIds.control, ...times }, await target.credentials())
   try {
     return await cluster.metadata([])
   } catch (error) {

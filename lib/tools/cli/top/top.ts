@@ -22,13 +22,16 @@ import {
   type TopicStats,
   topicStats,
 } from './statistics.ts'
+import { reportIgnoredProfile } from '../target/ignored-profile.ts'
 
 const requestTimeoutMs = 3000
 const topicsShown = 10
 
 /** Shows the statistics. On a terminal, it refreshes them until it is interrupted. */
 export async function top(given: readonly string[], flags: TopFlags): Promise<number> {
-  const urls = given.length > 0 ? given : await urlsOf(flags.dir)
+  if (given.length === 0) reportIgnoredProfile(flags)
+  const ids = given.length > 0 ? new Map<string, number>() : await nodeIdsByUrl(flags.dir)
+  const urls = [...given, ...ids.keys()]
   const isWatched = process.stdout.isTTY && flags.json !== true
   const password = given.length > 0 ? undefined : await passwordOf(flags.dir, adminUser)
   const headers = password === undefined ? {} : { authorization: `Basic ${basicLogin({ user: adminUser, password })}` }
@@ -53,7 +56,7 @@ export async function top(given: readonly string[], flags: TopFlags): Promise<nu
     const groups = groupStats([...now.values()])
     if (flags.json === true) printJson({ nodes, topics, groups, throttled })
     else {
-      const lines = [...screen(urls, nodes, topics), ...groupLines(groups), ...throttledLines(throttled)]
+      const lines = [...screen(urls, ids, nodes, topics), ...groupLines(groups), ...throttledLines(throttled, ids)]
       if (isWatched) redraw(lines)
       else print(lines.join('\n'))
     }
@@ -62,11 +65,11 @@ export async function top(given: readonly string[], flags: TopFlags): Promise<nu
   return exit.interrupted
 }
 
-/** Returns the HTTP URLs of a local cluster's nodes. Throws Failure. */
-async function urlsOf(dir: string): Promise<readonly string[]> {
+/** Returns the ids of a local cluster's nodes by their HTTP URLs. Throws Failure. */
+async function nodeIdsByUrl(dir: string): Promise<ReadonlyMap<string, number>> {
   const { nodes } = await requireState(dir)
-  const urls = nodes.flatMap(({ host, httpPort }) => (httpPort === null ? [] : [`http://${host}:${httpPort}`]))
-  if (urls.length > 0) return urls
+  const urls = nodes.flatMap(({ id, host, httpPort }) => (httpPort === null ? [] : [[`http://${host}:${httpPort}`, id] as const]))
+  if (urls.length > 0) return new Map(urls)
   throw new Failure(exit.notFound, `the nodes in ${dir} have no HTTP listener.`, {
     advice: `Restart them to enable it: "samsa down${dirFlag(dir)}", then "samsa up${dirFlag(dir)}".`,
   })
@@ -100,7 +103,7 @@ function groupLines(groups: readonly GroupStats[]): readonly string[] {
   return ['', ...fittingTable([], ['GROUP', 'MEMBERS', 'LAG'], rows).split('\n')]
 }
 
-function throttledLines(throttled: readonly (ThrottledClient & { readonly url: string })[]): readonly string[] {
+function throttledLines(throttled: readonly (ThrottledClient & { readonly url: string })[], ids: ReadonlyMap<string, number>): readonly string[] {
   if (throttled.length === 0) return []
   const rows = throttled
     .slice(0, topicsShown)
@@ -108,17 +111,17 @@ function throttledLines(throttled: readonly (ThrottledClient & { readonly url: s
       clientId,
       user,
       limitWord(quota),
-      url.replace('http://', ''),
+      ids.get(url) ?? url.replace('http://', ''),
       `${Math.round(paused * 100)} %`,
     ])
   return ['', ...fittingTable([], ['THROTTLED CLIENT', 'USER', 'QUOTA', 'NODE', 'TIME THROTTLED'], rows).split('\n')]
 }
 
-function screen(urls: readonly string[], nodes: readonly NodeStats[], topics: readonly TopicStats[]): string[] {
+function screen(urls: readonly string[], ids: ReadonlyMap<string, number>, nodes: readonly NodeStats[], topics: readonly TopicStats[]): string[] {
   const perSecond = (value: number): string => `${bytes(Math.round(value))}/s`
   const rows = urls.map((url) => {
     const node = nodes.find((stats) => stats.url === url)
-    const name = url.replace('http://', '')
+    const name = ids.get(url) ?? url.replace('http://', '')
     if (node === undefined) return [name, 'no response', '', '', '', '', '', '', '']
     const { produceP99Ms: p99 } = node
     return [

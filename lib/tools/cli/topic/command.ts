@@ -1,13 +1,6 @@
 /** Registers `samsa topic` and its subcommands. */
 import type { CliCommand } from '../shared/base-command.ts'
-import {
-  declareTopicCreate,
-  declareTopicList,
-  declareTopicAlter,
-  declareRemoval,
-  declareTopicApply,
-  declareTopicDescribe,
-} from './flags.ts'
+import { declareTopicCreate, declareTopicList, declareTopicAlter, declareRemoval, declareTopicApply, declareTopicDescribe, declareTopicEmpty } from './flags.ts'
 
 const load = () => import('./topic.ts')
 
@@ -29,8 +22,7 @@ function addRemoval(topic: CliCommand): void {
   declareRemoval(topic, 'delete', 'delete topics and all their records')
     .examples('samsa topic delete orders --if-exists', "samsa topic delete 'test-*' --dry-run")
     .handler(async () => (await loadRemoval()).topicDelete)
-  declareRemoval(topic, 'empty', 'delete all records in topics, but keep their partitions and configs')
-    .examples('samsa topic empty orders')
+  declareTopicEmpty(topic)
     .handler(async () => (await loadRemoval()).topicEmpty)
 }
 

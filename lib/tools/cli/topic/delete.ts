@@ -1,12 +1,12 @@
 /** `samsa topic delete` and `samsa topic empty`, which accept topic names and patterns. */
 import type { Outcome } from '../../../client/admin/changes.ts'
-import { deleteTopics, emptyTopic, protectedTopics } from '../../../client/admin/topics.ts'
+import { deleteRecords, deleteTopics, emptyTopic, protectedTopics } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { ResponseError } from '../../../client/errors.ts'
 import { deletionProtectionMessage } from '../../../common/deletion-protection.ts'
 import { confirm } from '../shared/confirm.ts'
 import { permission, showPreview } from '../shared/dry-run.ts'
-import type { RemovalFlags } from './flags.ts'
+import type { RemovalFlags, TopicEmptyFlags } from './flags.ts'
 import { exit, Failure, failureOf } from '../../common/failure.ts'
 import { describeSpaceAfterDeletion } from '../../local-cluster/full-disks.ts'
 import { plural } from '../../../common/quantities.ts'
@@ -16,6 +16,8 @@ import { errorsJson } from './format.ts'
 import { unfinishedRecords } from './unfinished-records.ts'
 import { isHiddenTopic, schemaLossWarning, schemasTopic } from '../../../common/topic-names.ts'
 import { rejectKafkaPatterns } from '../shared/kafka-tools.ts'
+import type { Range } from '../../../client/consumer/ranges.ts'
+import { deletedRanges, describeRange } from './deleted-ranges.ts'
 
 const isPattern = (word: string): boolean => /[*?]/.test(word)
 
@@ -80,16 +82,21 @@ export async function topicDelete(words: readonly string[], flags: RemovalFlags)
   })
 }
 
-/** Deletes all records in topics, but keeps their partitions and configs. */
-export async function topicEmpty(words: readonly string[], flags: RemovalFlags): Promise<number> {
+/** Deletes records in topics, but keeps their partitions and configs. */
+export async function topicEmpty(words: readonly string[], flags: TopicEmptyFlags): Promise<number> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     const names = await selectTopics(cluster, words, 'empty', flags, timeoutMs)
     const lookups = await lookUp(cluster, names, timeoutMs)
+    const existing = lookups.flatMap(({ name, error }) => (error === undefined ? name : []))
+    const isPartial = (flags.until ?? flags.partition) !== undefined
+    const ranges = isPartial ? await deletedRanges(cluster, existing, flags, timeoutMs) : undefined
     const outcomes = await Promise.all(
       lookups.map(async (outcome) => {
         if (outcome.error !== undefined || flags.dryRun === true) return outcome
         try {
-          await emptyTopic(cluster, outcome.name, timeoutMs)
+          if (ranges === undefined) await emptyTopic(cluster, outcome.name, timeoutMs)
+          const own = ranges?.filter(({ topic, from, to }) => topic === outcome.name && from < to) ?? []
+          await Promise.all(own.map(({ topic, partition, to }) => deleteRecords(cluster, topic, partition, to, timeoutMs)))
           return outcome
         } catch (error) {
           if (error instanceof ResponseError) return { name: outcome.name, error }
@@ -97,7 +104,7 @@ export async function topicEmpty(words: readonly string[], flags: RemovalFlags):
         }
       }),
     )
-    return report(outcomes, 'emptied', flags, () => undefined)
+    return report(outcomes, 'emptied', flags, () => undefined, ranges)
   })
 }
 
@@ -131,14 +138,17 @@ async function report(
   done: 'deleted' | 'emptied',
   flags: RemovalFlags,
   printNotes: () => void,
+  planned?: readonly Range[],
 ): Promise<number> {
   const succeeded = outcomes.filter(({ error }) => error === undefined)
   const missing = outcomes.filter(
     ({ error }) => flags.ifExists === true && error?.error === 'UNKNOWN_TOPIC_OR_PARTITION',
   )
+  const ranges = planned?.filter(({ topic }) => succeeded.some(({ name }) => name === topic))
   const json = {
     [done]: succeeded.map(({ name }) => name),
     errors: errorsJson(outcomes, [...succeeded, ...missing]),
+    ranges,
   }
   if (flags.dryRun === true) {
     const [verb, notChecked] =
@@ -146,7 +156,7 @@ async function report(
     showPreview(
       {
         json,
-        would: succeeded.map(
+        would: ranges?.map((range) => `delete ${describeRange(range)}`) ?? succeeded.map(
           ({ name }) => `${verb} topic "${name}".${name === schemasTopic ? ` ${schemaLossWarning}` : ''}`,
         ),
         notChecked,
@@ -155,7 +165,8 @@ async function report(
     )
   } else if (flags.json === true) printJson(json)
   else {
-    for (const { name } of succeeded) print(`${done === 'deleted' ? 'Deleted' : 'Emptied'} topic "${name}".`)
+    if (ranges !== undefined) for (const range of ranges) print(`Deleted ${describeRange(range)}`)
+    else for (const { name } of succeeded) print(`${done === 'deleted' ? 'Deleted' : 'Emptied'} topic "${name}".`)
     if (succeeded.length > 0) printNotes()
     for (const { name } of missing) print(`Topic "${name}" does not exist.`)
   }

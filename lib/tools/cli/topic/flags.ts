@@ -1,9 +1,10 @@
 /** Declares the arguments and flags of `samsa topic`, and their parsed types. */
 import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
 import { configEntry } from '../shared/config-units.ts'
-import { distinct } from '../shared/parsers.ts'
+import { distinct, integers } from '../shared/parsers.ts'
 import { integer } from '../../common/values.ts'
 import { kafkaNamesFlag } from '../shared/kafka-tools.ts'
+import { timeHelp } from '../shared/time.ts'
 
 export const declareTopicCreate = (topic: CliCommand) =>
   topic
@@ -62,6 +63,15 @@ export const declareRemoval = (topic: CliCommand, name: string, description: str
     .clientOptions()
 
 export type RemovalFlags = FlagsOf<typeof declareRemoval>
+
+export const declareTopicEmpty = (topic: CliCommand) =>
+  declareRemoval(topic, 'empty', 'delete all or the oldest records in topics, but keep their partitions and configs')
+    .option('--until <place>', 'delete only the records before this offset or time; -N keeps the last N records')
+    .option('-p, --partition <numbers>', 'only these partitions', integers(0))
+    .note(timeHelp)
+    .examples('samsa topic empty orders', 'samsa topic empty orders --until 3d --dry-run', 'samsa topic empty orders --partition 0 --until 1500')
+
+export type TopicEmptyFlags = FlagsOf<typeof declareTopicEmpty>
 
 export const declareTopicApply = (topic: CliCommand) =>
   topic

@@ -8,6 +8,8 @@ import type { ClusterState } from '../../local-cluster/cluster-state.ts'
 import { say } from '../shared/output.ts'
 import type { UpFlags } from './flags.ts'
 import { describeFault } from '../../../common/fault-text.ts'
+import { isIP } from 'node:net'
+import { isLoopback } from '../../local-cluster/host-listeners.ts'
 
 const faultsMs = 5000
 
@@ -34,4 +36,21 @@ export async function reportRunningNodes(state: ClusterState, started: readonly 
     say(
       `Warning: faults are active on ${nodeNames(faulty)}: ${[...kinds].join('; ')}. Remove them with "samsa chaos heal${dirFlag(state.dir)}".`,
     )
+}
+
+/** Warns if a variable sends the commands that `up` suggests to another cluster. */
+export function reportOtherTarget({ bootstrap }: ClusterState, { dir }: UpFlags): void {
+  const { SAMSA_BOOTSTRAP: addresses, SAMSA_PROFILE: profile, SAMSA_DIR: named } = process.env
+  const isOwn = (address: string): boolean => bootstrap.split(',').includes(address.replace(/^localhost:/, '127.0.0.1:'))
+  if (addresses) {
+    if (!addresses.split(',').some(isOwn))
+      say(`Warning: commands will use ${addresses} instead of this cluster, until you unset SAMSA_BOOTSTRAP.`)
+  } else if (profile && !named && dirFlag(dir) === '')
+    say(`Warning: commands will use profile "${profile}" instead of this cluster, until you unset SAMSA_PROFILE.`)
+}
+
+/** Warns if the cluster advertises an IP address on which it does not listen. */
+export function reportUnboundAddress({ advertise = '', host }: ClusterState): void {
+  if (isIP(advertise) !== 0 && !isLoopback(advertise) && (host === undefined || isLoopback(host)))
+    say(`Warning: the cluster listens only on loopback. Unless ${advertise} is forwarded there, also pass --host ${advertise}.`)
 }

@@ -33,8 +33,9 @@ import { killNodesOfDeletedFolder, rejectOrphans } from '../../local-cluster/orp
 import { exitWithSignal } from '../../../platform/signals.ts'
 import { printInterrupted, printNextSteps, showCluster } from './format.ts'
 import { discardFailedSettings, type Start } from './failed-settings.ts'
-import { reportParentCluster, reportRunningNodes } from './surroundings.ts'
+import { reportParentCluster, reportRunningNodes, reportOtherTarget, reportUnboundAddress } from './surroundings.ts'
 import { flushPath } from '../../../platform/durable-files.ts'
+import { rememberLocalCluster } from '../target/local-folders.ts'
 
 /** Starts the nodes that are not running, waits until all are ready, and shows the cluster. */
 export async function up(flags: UpFlags): Promise<number> {
@@ -63,6 +64,7 @@ export async function up(flags: UpFlags): Promise<number> {
   })
   const start = await withDirectoryLock(dir, () => startDownNodes(dir, flags))
   const { state, started, isNew } = start
+  await rememberLocalCluster(dir)
   await reportRunningNodes(state, started)
   const ids = state.nodes.map(({ id }) => id)
   if (flags.wait) {
@@ -90,6 +92,8 @@ export async function up(flags: UpFlags): Promise<number> {
           : 'is starting',
     )
   if (isNew && flags.json !== true) printNextSteps(flags)
+  reportOtherTarget(state, flags)
+  reportUnboundAddress(state)
   return exitCode
 }
 

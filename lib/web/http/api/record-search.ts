@@ -8,16 +8,17 @@ import type { Range } from '../../../client/consumer/ranges.ts'
 import { numberText, query } from '../input.ts'
 import type { Kafka } from '../kafka.ts'
 import { positionsText } from '../records/positions.ts'
-import { checkPartition, only, rangesOf, readOnOwnClient } from '../records/reading.ts'
-import { decodeParameter, RecordSelector } from '../records/schemas.ts'
+import { checkPartition, endedAt, only, rangesOf, readOnOwnClient } from '../records/reading.ts'
+import { decodeParameters, RecordSelector } from '../records/schemas.ts'
 import { eventText, eventType, jsonEventText, streamed, type StreamDeps, takeStreamSlot } from '../stream.ts'
 
 const parameters = v.object({
   partition: v.optional(numberText(0, 1_000_000)),
   search: v.optional(v.string()),
   where: v.optional(v.string()),
+  until: v.optional(v.string()),
   cut: v.optional(numberText(1)),
-  decode: decodeParameter,
+  ...decodeParameters,
 })
 
 /** The number of offsets per partition in the first block, and the factor by which each later block is larger. */
@@ -51,7 +52,7 @@ export function recordSearchRoutes(kafka: Kafka, streams: StreamDeps): Hono {
     await selector.checkCondition()
     const whole = await rangesOf(kafka, topic, only(params.partition))
     checkPartition(topic, params.partition, whole)
-    const { topicId, ranges, silent } = whole
+    const { topicId, ranges, silent } = await endedAt(kafka, whole, params.until)
     context.header('Content-Type', eventType)
     return streamed(context, streams, async (write, ended, client) => {
       const progress = {

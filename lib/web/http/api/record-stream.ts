@@ -15,6 +15,7 @@ import { positionsAround, positionsText } from '../records/positions.ts'
 import { Progress } from '../records/progress.ts'
 import {
   checkPartition,
+  endedAt,
   only,
   positionsAfter,
   rangesOf,
@@ -23,7 +24,7 @@ import {
   resumedRanges,
   startAt,
 } from '../records/reading.ts'
-import { decodeParameter, encodeWith, RecordSelector } from '../records/schemas.ts'
+import { decodeParameters, encodeWith, RecordSelector } from '../records/schemas.ts'
 import type { SearchField } from '../records/search.ts'
 import { eventType, jsonEventText, streamed, type StreamDeps, takeStreamSlot } from '../stream.ts'
 import type { RecordChunk } from '../../../client/consumer/fetched-batches.ts'
@@ -33,13 +34,13 @@ const streaming = v.object({
   partition,
   from: v.optional(v.string()),
   after: v.optional(v.string()),
-  until: v.optional(v.picklist(['end'])),
+  until: v.optional(v.string()),
   search: v.optional(v.string()),
   in: v.optional(v.string(), 'key,value,headers'),
   where: v.optional(v.string()),
   limit: v.optional(numberText(1)),
   cut: v.optional(numberText(1)),
-  decode: decodeParameter,
+  ...decodeParameters,
 })
 type StreamParams = v.InferOutput<typeof streaming>
 
@@ -123,24 +124,18 @@ async function streamRecords(
 ): Promise<Response> {
   const topic = context.req.param('topic') ?? ''
   const { clock } = kafka.deps
-  const start = startAt(params.from ?? (until === 'end' && after === undefined ? 'beginning' : 'end'), clock.now())
-  const { search, where, decode } = params
-  const selector = new RecordSelector(kafka, {
-    topic,
-    search,
-    places: search === undefined || search === '' ? [] : searchFields(params.in),
-    where,
-    decode,
-    cut,
-  })
+  const start = startAt(params.from ?? (until !== undefined && after === undefined ? 'beginning' : 'end'), clock.now())
+  const { search, where, decode, proto } = params
+  const places = search === undefined || search === '' ? [] : searchFields(params.in)
+  const selector = new RecordSelector(kafka, { topic, search, places, where, decode, proto, cut })
   takeStreamSlot(context, kafka.deps)
   await selector.checkCondition()
   const whole = await rangesOf(kafka, topic, only(params.partition))
   checkPartition(topic, params.partition, whole)
   // An export fails if a partition's leader is unavailable, because the output would wrongly look complete. A tail
   // picks up that partition later.
-  if (until === 'end') requireLeaders(topic, whole.silent)
-  const ranges = await resumedRanges(kafka, whole, start, after)
+  if (until !== undefined) requireLeaders(topic, whole.silent)
+  const ranges = await resumedRanges(kafka, await endedAt(kafka, whole, until), start, after)
   const hasEvents = context.req.header('accept')?.includes(eventType) === true
   context.header('Content-Type', hasEvents ? eventType : 'application/x-ndjson')
   return streamed(context, streams, async (write, ended, client) => {
@@ -153,7 +148,7 @@ async function streamRecords(
     const suffix = (): string => (left === Infinity ? '' : `:${left}`)
     await progress.begin(positionsText(whole.topicId, positions) + suffix())
     const chunks =
-      until === 'end'
+      until !== undefined
         ? readOnOwnClient(kafka, ranges, false, ended, client)
         : followRecords(
             kafka,

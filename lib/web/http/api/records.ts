@@ -11,7 +11,7 @@ import { body, query, whole } from '../input.ts'
 import type { Kafka } from '../kafka.ts'
 import { listing, listRecords } from '../records/listing.ts'
 import { checkPartition, only, rangesOf, readOnOwnClient } from '../records/reading.ts'
-import { decodeParameter, encodeWith, RecordSelector } from '../records/schemas.ts'
+import { decodeParameters, encodePlain, encodeWith, RecordSelector } from '../records/schemas.ts'
 import { streamed } from '../stream.ts'
 import { foreignNames } from './record-stream.ts'
 import type { AppBindings } from '../app-server.ts'
@@ -31,6 +31,7 @@ const newRecord = v.strictObject({
   subject: v.optional(v.string()),
   keySubject: v.optional(v.string()),
   message: v.optional(v.string()),
+  proto: v.optional(v.string()),
 })
 
 /** Creates the record routes under `/api`. */
@@ -48,16 +49,16 @@ export function recordRoutes(kafka: Kafka, stopped: AbortSignal): Hono {
   })
   routes.get('/topics/:topic/partitions/:partition{[0-9]{1,7}}/records/:offset{[0-9]{1,16}}', async (context) => {
     const { topic, partition, offset } = context.req.param()
-    const { decode } = query(context, v.object({ decode: decodeParameter }))
+    const decoding = query(context, v.object(decodeParameters))
     const stored = await oneRecord(kafka, topic, Number(partition), Number(offset), stopped)
-    const [match] = await new RecordSelector(kafka, { topic, decode }).format(Number(partition), [stored])
+    const [match] = await new RecordSelector(kafka, { topic, ...decoding }).format(Number(partition), [stored])
     return context.body(match?.json ?? 'null', 200, { 'Content-Type': 'application/json' })
   })
   routes.post('/topics/:topic/records', async (context) => {
     const { key, value, headers, ...options } = await body(context, newRecord)
     const record = {
       key: await encodeWith(kafka, options.keySubject, bytesOfJson(key)),
-      value: await encodeWith(kafka, options.subject, bytesOfJson(value), options.message),
+      value: options.proto === undefined ? await encodeWith(kafka, options.subject, bytesOfJson(value), options.message) : await encodePlain(kafka, options.proto, bytesOfJson(value)),
       headers: headers.map((header) => ({ key: header.key, value: bytesOfJson(header.value) })),
       ...(options.partition === undefined ? {} : { partition: options.partition }),
       ...(options.timestamp === undefined ? {} : { timestamp: options.timestamp }),

@@ -6,18 +6,19 @@ import { numberText } from '../input.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import { type PlacedRecord, recordPage } from './merged.ts'
 import { positionsText } from './positions.ts'
-import { checkPartition, only, positionsAfter, rangesAfter, rangesOf, startAt, type TopicRanges } from './reading.ts'
-import { decodeParameter, RecordSelector } from './schemas.ts'
+import { checkPartition, endedAt, only, positionsAfter, rangesAfter, rangesOf, startAt, type TopicRanges } from './reading.ts'
+import { decodeParameters, RecordSelector } from './schemas.ts'
 
 /** The query parameters of the record list. */
 export const listing = v.object({
   partition: v.optional(numberText(0, 1_000_000)),
   limit: v.optional(numberText(1, 1000), '50'),
   from: v.optional(v.string()),
+  until: v.optional(v.string()),
   before: v.optional(v.string()),
   after: v.optional(v.string()),
   cut: v.optional(numberText(1)),
-  decode: decodeParameter,
+  ...decodeParameters,
   search: v.optional(v.never('Search with /topics/TOPIC/records?search=TEXT.')),
 })
 
@@ -36,7 +37,7 @@ export async function listRecords(
 ): Promise<readonly string[]> {
   const topicRanges = await rangesOf(kafka, topic, only(params.partition), boundsMs)
   checkPartition(topic, params.partition, topicRanges)
-  const ranges = await requestedRanges(kafka, topicRanges, params)
+  const ranges = await requestedRanges(kafka, await endedAt(kafka, topicRanges, params.until), params)
   const isForward = params.from !== undefined || params.after !== undefined
   const page = await recordPage(kafka, ranges, isForward ? 'oldest' : 'newest', params.limit, stopped)
   const cursor = (offsetIn: (range: Range) => Offset): string => {
@@ -49,7 +50,7 @@ export async function listRecords(
   const next = cursor(({ partition, from }) => page.next.get(partition) ?? from)
   const { partitions } = await kafka.cluster.topic(topic)
   const records = await formatted(
-    new RecordSelector(kafka, { topic, decode: params.decode, cut: params.cut }),
+    new RecordSelector(kafka, { topic, decode: params.decode, proto: params.proto, cut: params.cut }),
     page.records,
   )
   const rest = {

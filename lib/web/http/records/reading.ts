@@ -1,7 +1,7 @@
 /** Reads the records of a topic without a consumer group. */
 import { partitionBounds } from '../../../client/admin/group-offsets.ts'
 import { decodedBatch, forgetBytes, type RecordChunk } from '../../../client/consumer/fetched-batches.ts'
-import { parseStart, type Range, rangesFrom, readBatches, type Start } from '../../../client/consumer/ranges.ts'
+import { parseStart, type Range, rangesFrom, rangesUntil, readBatches, type Start } from '../../../client/consumer/ranges.ts'
 import { ResponseError } from '../../../client/errors.ts'
 import type { Millis, NodeId, Offset, Timestamp, TopicId } from '../../../common/ids.ts'
 import { HttpFailure } from '../failure.ts'
@@ -10,14 +10,14 @@ import { parsePositions, type Positions } from './positions.ts'
 import type { MemoryHolder } from '../../../io/memory-pool.ts'
 import { ReaderMemory, waitingForBroker } from './reader-memory.ts'
 
-/** Parses a start position in the same syntax as the command line. Throws HttpFailure. */
-export function startAt(text: string, nowMs: Timestamp): Start {
+/** Parses a position in the same syntax as the command line. Throws HttpFailure. */
+export function startAt(text: string, nowMs: Timestamp, role: 'start' | 'end' = 'start'): Start {
   const start = parseStart(text, nowMs)
   if (start !== undefined) return start
   throw new HttpFailure(
     400,
     'INVALID_REQUEST',
-    `"${text}" is not a valid start position. Use beginning, end, -10, an offset, or a time such as 2026-01-31T12:00:00Z or 10m.`,
+    `"${text}" is not a valid ${role} position. Use beginning, end, -10, an offset, or a time such as 2026-01-31T12:00:00Z or 10m.`,
   )
 }
 
@@ -57,6 +57,12 @@ export async function rangesOf(
   const responded = new Set(ranges.map(({ partition }) => partition))
   const silent = named.filter(({ partition }) => !responded.has(partition))
   return { topicId: id, ranges, silent: silent.map(({ partition, leader }) => ({ partition, leader })) }
+}
+
+/** Applies the parameter `until`, which is exclusive. Throws HttpFailure, ResponseError and ClientError. */
+export async function endedAt({ cluster, deps }: Kafka, whole: TopicRanges, until = 'end'): Promise<TopicRanges> {
+  if (until === 'end') return whole
+  return { ...whole, ranges: await rangesUntil(cluster, whole.ranges, startAt(until, deps.clock.now(), 'end'), timeoutMs) }
 }
 
 /** Returns a filter that selects one partition, or all partitions if none is given. */

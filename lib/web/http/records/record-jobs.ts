@@ -14,6 +14,8 @@ import { recordCondition } from '../../../sql/record-condition.ts'
 import { cutRecordJson } from './cut.ts'
 import { type PackedRecords, unpackRecords } from './packed-records.ts'
 import { recordFilter, type SearchField } from './search.ts'
+import { PlainCodec } from '../../../client/schemas/plain-codec.ts'
+import { importsOf, type PlainMessage, protoSource } from '../../../schema/plain-protobuf.ts'
 
 const jobReadBytes = 8 * 1024 * 1024
 const jobResultBytes = 1024 * 1024
@@ -28,6 +30,8 @@ export interface Selection {
   /** A condition in the syntax of `samsa sql`. */
   readonly where?: string | undefined
   readonly cut?: number | undefined
+  /** The message of the values that have no schema id. */
+  readonly plain?: PlainMessage | undefined
 }
 
 /** Records of one partition, with everything that is needed to select among them. */
@@ -93,10 +97,12 @@ export const recordJobs = {
     const condition = where === undefined ? undefined : recordCondition(where, topic, nowMs, fields)
     const hasText = recordFilter(search, places)
     const loaded = schemas && { key: parsed(schemas.key), value: parsed(schemas.value) }
+    const codec = selection.plain && new PlainCodec(selection.plain)
     const matches: Match[] = []
     let [read, count, readBytes, resultBytes] = [0, 0, 0, 0]
     for (const stored of unpackRecords(records)) {
-      const [record = stored] = loaded === undefined ? [] : decodeRecords([stored], loaded)
+      const [decoded = stored] = loaded === undefined ? [] : decodeRecords([stored], loaded)
+      const record = codec?.decode(decoded) ?? decoded
       read++
       readBytes += (record.key?.length ?? 0) + (record.value?.length ?? 0)
       if (hasText(record) && condition?.isMet(record, { topic, partition }) !== false && count++ < limit) {
@@ -112,6 +118,25 @@ export const recordJobs = {
       if (readBytes > jobReadBytes || resultBytes > jobResultBytes) break
     }
     return { matches, count, read, fields, hint: condition?.hint() }
+  },
+
+  /** Links uploaded files. A browser sends no folders, so imports match by name. Throws SchemaError and ValueError. */
+  loadProto({ files, message }: {
+    readonly files: readonly { readonly name: string; readonly text: string }[]
+    readonly message: string | undefined
+  }): PlainMessage {
+    const fileAt = (path: string) => files.find(({ name }) => `/${path}`.endsWith(`/${name}`))
+    const imported = files.flatMap(({ text }) => importsOf(text)).map(fileAt)
+    const [root, another] = files.filter((file) => !imported.includes(file))
+    if (root === undefined || another !== undefined)
+      throw new SchemaError('Select one .proto file, together with the files that it imports.')
+    const source = protoSource(root.text, (path) => fileAt(path)?.text)
+    return { source, message: new PlainCodec({ source, message }).id }
+  },
+
+  /** Encodes JSON text without a schema id. Throws ValueError. */
+  encodePlain({ plain, json }: { readonly plain: PlainMessage; readonly json: Buffer }): Buffer {
+    return new PlainCodec(plain).encodeText(json.toString())
   },
 
   /** Encodes JSON text. Throws SchemaError and ValueError. */

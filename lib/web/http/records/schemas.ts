@@ -18,9 +18,11 @@ import { sandbox } from '../sandbox.ts'
 import { cutRecordJson } from './cut.ts'
 import { packRecords } from './packed-records.ts'
 import type { Match, Selected, Selection } from './record-jobs.ts'
+import type { PlainMessage } from '../../../schema/plain-protobuf.ts'
+import { HttpFailure } from '../failure.ts'
 
-/** The query parameter `decode`. */
-export const decodeParameter = v.optional(v.picklist(['true', 'false']))
+/** The query parameters for decoding. `proto` is an id from `/api/protos`. */
+export const decodeParameters = { decode: v.optional(v.picklist(['true', 'false'])), proto: v.optional(v.string()) }
 
 /**
  * The maximum number of records and bytes in one sandbox job. Copying that much to the sandbox blocks the event loop
@@ -47,9 +49,10 @@ export class RecordSelector {
   /** The size of the results of `format`, which are all in memory at once. */
   #heldBytes = 0
 
-  constructor(kafka: Kafka, selection: Omit<Selection, 'nowMs'> & { readonly decode?: string | undefined }) {
+  constructor(kafka: Kafka, selection: Omit<Selection, 'nowMs'> & Partial<Record<'decode' | 'proto', string | undefined>>) {
+    const plain = selection.proto === undefined ? undefined : uploaded(kafka, selection.proto)
     this.#kafka = kafka
-    this.#selection = { ...selection, nowMs: kafka.deps.clock.now() }
+    this.#selection = { ...selection, plain, nowMs: kafka.deps.clock.now() }
     this.#decodes = selection.decode === 'true'
     this.#hasFilter = (selection.search ?? '') !== '' || selection.where !== undefined
   }
@@ -97,7 +100,7 @@ export class RecordSelector {
     limit: number,
     abandoned?: AbortSignal,
   ): Promise<SelectedSlice> {
-    const { topic, cut } = this.#selection
+    const { topic, cut, plain } = this.#selection
     const formatted = (shown: readonly ConsumedRecord[]): SelectedSlice => ({
       count: shown.length,
       read: shown.length,
@@ -107,7 +110,7 @@ export class RecordSelector {
       })),
     })
     const hasSchemas = this.#decodes && records.some(namesSchema)
-    if (!hasSchemas && !this.#hasFilter) return formatted(records)
+    if (!hasSchemas && !this.#hasFilter && plain === undefined) return formatted(records)
     try {
       return await this.#run(
         partition,
@@ -118,7 +121,7 @@ export class RecordSelector {
       )
     } catch (error) {
       const isExpected = [KafkaError, RegistryResponseError, SandboxError].some((Class) => error instanceof Class)
-      if (this.#hasFilter || !isExpected) throw error
+      if (this.#hasFilter || plain !== undefined || !isExpected) throw error
       const reason = error instanceof SandboxError ? `Decoding failed: ${error.message}.` : (error as Error).message
       return formatted(decodeRecords(records, unavailableSchemas(records, reason)))
     }
@@ -185,4 +188,15 @@ export async function encodeWith(
   if (subject === undefined || json === null) return json
   const latest = await registry.version(subject)
   return sandbox.run('encode', { id: latest.id, source: await registry.resolve(latest, subject), message, json })
+}
+
+/** Encodes JSON text as an uploaded message. Rejects with HttpFailure, ValueError and SandboxError. */
+export async function encodePlain(kafka: Kafka, id: string, json: Buffer | null): Promise<Buffer | null> {
+  return json && sandbox.run('encodePlain', { plain: uploaded(kafka, id), json })
+}
+
+function uploaded({ protos }: Kafka, id: string): PlainMessage {
+  const plain = protos.get(id)
+  if (plain !== undefined) return plain
+  throw new HttpFailure(404, 'SCHEMA_NOT_FOUND', 'The server no longer has the .proto file. Reload the page.')
 }

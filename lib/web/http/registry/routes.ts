@@ -1,12 +1,13 @@
-/** The schema registry's REST API. Requests are forwarded to the leader of `_schemas` with the user's credentials. */
+/** The schema registry's REST API. Requests go to the separate registry, or to the leader of `_schemas`. */
 import { Hono } from 'hono'
 import { KafkaError } from '../../../client/errors.ts'
-import type { RegistryRequest, RegistryResponse } from '../../../client/schemas/transport.ts'
 import { HttpFailure } from '../failure.ts'
 import { bodyBytes } from '../input.ts'
 import type { Kafka } from '../kafka.ts'
 import type { HttpOptions } from '../types.ts'
 import { isRegistryRequest, registryResponse } from './requests.ts'
+import { type RegistryRequest, type RegistryResponse, isRegistryRead } from '../../../client/schemas/requests.ts'
+import { readOnlyFailure } from '../effects.ts'
 
 /** Creates the routes. They must be added last, because they take all requests of registry clients. */
 export function registryRoutes(options: HttpOptions, kafka: Kafka): Hono {
@@ -15,6 +16,7 @@ export function registryRoutes(options: HttpOptions, kafka: Kafka): Hono {
     const { pathname, search } = new URL(context.req.url)
     const method = context.req.method === 'HEAD' ? 'GET' : context.req.method
     const request = { method, path: pathname + search, body: await bodyBytes(context) }
+    if (options.console?.current.readOnly === true && !isRegistryRead(request)) throw readOnlyFailure(options.console.current)
     const { status, body } = await forward(kafka, request).catch((error: unknown) => {
       if (!(error instanceof KafkaError)) throw error
       throw new HttpFailure(

@@ -9,6 +9,7 @@ import { RestConsumer } from './consumer.ts'
 import { RestFailure } from './failure.ts'
 import { formatOf, plainType, typeOf } from './formats.ts'
 import { Instances } from './instances.ts'
+import type { AppBindings } from '../app-server.ts'
 
 const defaultWaitMs: Millis = 1000
 const defaultMaxBytes = 64 * 1024 * 1024
@@ -63,7 +64,9 @@ export function restConsumerRoutes(kafka: Kafka, stopped: AbortSignal): Hono {
     }
     instances.add(group, name, new RestConsumer(kafka, options))
     const path = ['consumers', group, 'instances', name].map(encodeURIComponent).join('/')
-    return respond(context, { instance_id: name, base_uri: `${new URL(context.req.url).origin}/${path}` })
+    // The original URL has the prefix of the cluster, if the server has several.
+    const [prefix = ''] = /^\/clusters\/[^/]+/.exec((context.env as AppBindings).incoming.url ?? '') ?? []
+    return respond(context, { instance_id: name, base_uri: `${new URL(context.req.url).origin}${prefix}/${path}` })
   })
   routes.delete(instance, async (context) => {
     await instances.remove(context)

@@ -4,6 +4,7 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { useAction } from './action.tsx'
 import { Dialog, takeFocus } from './dialog.tsx'
 import { fieldOf } from './text.ts'
+import { isReadOnly } from '../console.ts'
 
 /** A change that has been planned but not made. */
 export interface Change {
@@ -95,6 +96,7 @@ export function ChangeDialog({
 /** A button that opens the dialog. In a table row, `text` is a short label, and the title is its accessible name. */
 export function ChangeButton({ text, ...props }: ChangeProps & { readonly text?: string }) {
   const [isOpen, setOpen] = useState(false)
+  if (isReadOnly) return null
   return (
     <>
       <button

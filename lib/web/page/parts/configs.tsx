@@ -7,6 +7,7 @@ import { Badge } from './badge.tsx'
 import { takeFocus } from './dialog.tsx'
 import { useSearch } from './search.tsx'
 import { bytes, duration, fieldOf } from './text.ts'
+import { isReadOnly } from '../console.ts'
 
 interface ConfigsResponse {
   readonly configs: readonly ConfigJson[]
@@ -84,7 +85,7 @@ function Config({
             <small>{humanReadable(name, Number(value))}</small>{' '}
             {source !== 'default' && <Badge tone="accent">set for {source}</Badge>}{' '}
             {noEffect && <Badge>no effect in Samsa</Badge>}{' '}
-            {!readOnly && (
+            {!readOnly && !isReadOnly && (
               <button
                 type="button"
                 class="link"

@@ -1,6 +1,7 @@
 /** Modal dialogs. The browser keeps the focus inside them, and closes them on Escape. */
 import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { isReadOnly } from '../console.ts'
 
 /** A dialog that is open while it is mounted. It focuses its first field, or else its first button. */
 export function Dialog({
@@ -33,7 +34,7 @@ export function Dialog({
   )
 }
 
-/** A button that opens a dialog with the same title. */
+/** A button that opens a dialog for a change, with the same title. */
 export function DialogButton({
   title,
   kind = '',
@@ -44,6 +45,7 @@ export function DialogButton({
   readonly children: ComponentChildren
 }) {
   const [isOpen, setOpen] = useState(false)
+  if (isReadOnly) return null
   return (
     <>
       <button type="button" class={kind} onClick={() => setOpen(true)}>

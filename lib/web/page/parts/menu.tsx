@@ -3,6 +3,7 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { useAction } from './action.tsx'
 import { Dialog } from './dialog.tsx'
 import { Icon } from './icon.tsx'
+import { isReadOnly } from '../console.ts'
 
 /** An action in a menu. */
 export interface MenuItem {
@@ -32,6 +33,7 @@ export function Menu({ label, items }: { readonly label: string; readonly items:
     setChosen(item)
     if (item.question === undefined) start(item)
   }
+  if (isReadOnly) return null
   return (
     <>
       <button

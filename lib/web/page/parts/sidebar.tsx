@@ -4,6 +4,7 @@ import { linkTo } from '../route.ts'
 import { useStore } from '../store.ts'
 import { Icon, type IconName } from './icon.tsx'
 import { capitalized, duration, plural } from './text.ts'
+import { ClusterChoice } from './cluster-choice.tsx'
 
 const staleMs = 2500
 
@@ -30,6 +31,7 @@ export function Sidebar({ current }: { readonly current: string }) {
   return (
     <header class="sidebar">
       <Brand />
+      <ClusterChoice view={current} />
       <div class="health" data-tone={tone} role="status" aria-label="Cluster health">
         <b>{label}</b>
         <span>{problems[0] ?? (tone === 'good' ? `${plural(nodes, 'node')} up` : 'Waiting for a node')}</span>

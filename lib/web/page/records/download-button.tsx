@@ -5,6 +5,7 @@ import { download } from '../parts/download.ts'
 import { bytes } from '../parts/text.ts'
 import { store } from '../store.ts'
 import type { RecordQuery } from './use-records.ts'
+import { decodingOf } from './proto-files.ts'
 
 /** The number of bytes at the end of an export that are searched for an error line. */
 const tailBytes = 4096
@@ -32,10 +33,10 @@ export function DownloadButton({ criteria }: { readonly criteria: RecordQuery })
 
 /** Fetches the export. Throws an error to show to the user. */
 async function exported(
-  { topic, partition, search, where, from }: RecordQuery,
+  { topic, partition, search, where, from, until }: RecordQuery,
   onProgress: (bytes: number) => void,
 ): Promise<Blob> {
-  const params = Object.entries({ partition, search, where, from: from || 'beginning', until: 'end', decode: 'true' })
+  const params = Object.entries({ partition, search, where, from: from || 'beginning', until: until || 'end', ...(await decodingOf(topic)) })
   const query = new URLSearchParams(params.filter(([, value]) => value !== ''))
   const url = store.connection?.address(`/topics/${encodeURIComponent(topic)}/records?${query.toString()}`) ?? ''
   let received = 0

@@ -6,12 +6,15 @@ import { RequestError } from '../live/connection.ts'
 import { Select } from '../parts/change-form.tsx'
 import { formatNames } from '../parts/text.ts'
 import { store } from '../store.ts'
+import { protoFilesOf } from './proto-files.ts'
 
 /** The latest schemas of a topic. `problem` is set if it is unknown whether the topic has any. */
 export interface TopicSchemas {
   readonly key?: VersionJson | undefined
   readonly value?: VersionJson | undefined
   readonly problem?: string
+  /** The message of the chosen .proto file, if the topic has no registered schema for its values. */
+  readonly plain?: string | undefined
 }
 
 async function latestOf(subject: string): Promise<VersionJson | undefined> {
@@ -28,10 +31,11 @@ async function latestOf(subject: string): Promise<VersionJson | undefined> {
 export function useTopicSchemas(topic: string): TopicSchemas | undefined {
   const [schemas, setSchemas] = useState<TopicSchemas>()
   useEffect(() => {
+    const plain = protoFilesOf(topic)?.message
     Promise.all([latestOf(`${topic}-key`), latestOf(`${topic}-value`)]).then(
-      ([key, value]) => setSchemas({ key, value }),
+      ([key, value]) => setSchemas({ key, value, plain: value === undefined ? plain : undefined }),
       (error: Error) =>
-        setSchemas({ problem: `The topic's schemas are unknown, so the record is sent as typed. ${error.message}` }),
+        setSchemas(plain !== undefined ? { plain } : { problem: `The topic's schemas are unknown, so the record is sent as typed. ${error.message}` }),
     )
   }, [topic])
   return schemas

@@ -19,7 +19,9 @@ function submit(form: HTMLFormElement): void {
     partition: partition ?? fields['partition'] ?? '',
     from: offset ?? from,
     where: fields['where'] ?? '',
-    follow: 'follow' in fields ? '' : 'no',
+    until: fields['until']?.trim() ?? '',
+    // The checkbox is disabled while there is an end, and then keeps its setting.
+    ...(form.querySelector('[name=follow]:disabled') === null && { follow: 'follow' in fields ? '' : 'no' }),
   })
 }
 
@@ -37,13 +39,13 @@ function useUrlValue(form: RefObject<HTMLFormElement | null>, name: string, text
 /** The query form. `action` is shown at its right, and `children` are shown in its collapsible section. */
 export function QueryForm({
   criteria,
-  from,
+  query,
   partitions,
   action,
   children,
 }: {
   readonly criteria: RecordQuery
-  readonly from: string
+  readonly query: URLSearchParams
   readonly partitions: number
   readonly action: ComponentChildren
   readonly children: ComponentChildren
@@ -51,7 +53,7 @@ export function QueryForm({
   const form = useRef<HTMLFormElement>(null)
   useUrlValue(form, 'search', criteria.search)
   useUrlValue(form, 'where', criteria.where)
-  useUrlValue(form, 'from', from)
+  for (const name of ['from', 'until']) useUrlValue(form, name, query.get(name) ?? '')
   const submitNow = ({ currentTarget }: FieldEvent): void =>
     void (currentTarget.form !== null && submit(currentTarget.form))
   return (
@@ -80,32 +82,23 @@ export function QueryForm({
             </option>
           ))}
         </select>
-        <StartField from={from} onChange={submitNow} />
+        <RangeFields query={query} onChange={submitNow} />
         <button>Show</button>
         <label>
-          <input type="checkbox" name="follow" checked={criteria.follows} onChange={submitNow} /> Follow
+          <input type="checkbox" name="follow" checked={criteria.follows} disabled={criteria.until !== ''} onChange={submitNow} /> Follow
         </label>
         <span class="actions">{action}</span>
       </div>
       <details open={criteria.where !== ''}>
         <summary>Filter, columns, download</summary>
-        <label class="where">
-          Where{' '}
-          <input
-            name="where"
-            placeholder="amount > 100 and customer.country = 'DE'"
-            title="A condition in the syntax of samsa sql"
-            defaultValue={criteria.where}
-            onChange={submitNow}
-          />
-        </label>
+        <WhereField where={criteria.where} onChange={submitNow} />
         {children}
       </details>
     </form>
   )
 }
 
-function StartField({ from, onChange }: { readonly from: string; readonly onChange: (event: FieldEvent) => void }) {
+function RangeFields({ query, onChange }: { readonly query: URLSearchParams; readonly onChange: (event: FieldEvent) => void }) {
   return (
     <>
       <input
@@ -115,14 +108,30 @@ function StartField({ from, onChange }: { readonly from: string; readonly onChan
         placeholder="From: newest"
         aria-label="From: a time or an offset"
         title="10m (ten minutes ago), 14:05, 2026-01-31 12:00, an offset, 3/751 for offset 751 of partition 3, or beginning"
-        defaultValue={from}
+        defaultValue={query.get('from') ?? ''}
         onChange={onChange}
       />
+      <input name="until" size={12} placeholder="Until: now" aria-label="Until" title="The time or the offset before which the records end" defaultValue={query.get('until') ?? ''} onChange={onChange} />
       <datalist id="starts">
         {['10m', '1h', '1d', 'beginning'].map((start) => (
           <option value={start} key={start} />
         ))}
       </datalist>
     </>
+  )
+}
+
+function WhereField({ where, onChange }: { readonly where: string; readonly onChange: (event: FieldEvent) => void }) {
+  return (
+        <label class="where">
+          Where{' '}
+          <input
+            name="where"
+            placeholder="amount > 100 and customer.country = 'DE'"
+            title="A condition in the syntax of samsa sql"
+            defaultValue={where}
+            onChange={onChange}
+          />
+        </label>
   )
 }

@@ -11,6 +11,8 @@ import { linkTo } from '../route.ts'
 import { store } from '../store.ts'
 import { JsonTree } from './json-tree.tsx'
 import { base64Of, bytesOf, formatOf, hexOf, indented, lineOf, numberOf, registryJson, textOf } from './values.ts'
+import { isReadOnly } from '../console.ts'
+import { decodingOf } from './proto-files.ts'
 
 /** The partition and offset of a record. */
 export interface RecordPosition {
@@ -114,7 +116,7 @@ function Content({ record, again }: { readonly record: RecordJson; readonly agai
           </dl>
         </section>
       )}
-      <p>
+      <p hidden={isReadOnly}>
         <button type="button" onClick={again}>
           Resend …
         </button>
@@ -219,6 +221,8 @@ function SchemaLink({
   readonly format: string
   readonly subject: string
 }) {
+  // A message of a .proto file is in no registry. Its name has no hyphen, unlike a GUID.
+  if (typeof id === 'string' && !id.includes('-')) return <Badge tone="accent">{format}, {id}</Badge>
   const query = new URLSearchParams({ id: String(id), subject }).toString()
   return (
     <a href={typeof id === 'number' ? `${linkTo('schemas')}?${query}` : linkTo('schemas', subject)}>
@@ -242,10 +246,11 @@ export function useRecord(
     setFetched({})
     if (key === '' || whole !== undefined) return undefined
     let isCurrent = true
-    store.connection
-      ?.request<RecordJson>('GET', `/api/topics/${encodeURIComponent(topic)}/partitions/${key}?decode=true`)
+    const path = `/api/topics/${encodeURIComponent(topic)}/partitions/${key}`
+    decodingOf(topic)
+      .then((decoding) => store.connection?.request<RecordJson>('GET', `${path}?${new URLSearchParams(decoding).toString()}`))
       .then(
-        (record) => isCurrent && setFetched({ record }),
+        (record) => isCurrent && record !== undefined && setFetched({ record }),
         (error: unknown) =>
           isCurrent && setFetched({ problem: error instanceof Error ? error.message : String(error) }),
       )

@@ -7,6 +7,8 @@ import { capitalized, count, fieldOf } from '../parts/text.ts'
 import { Waiting } from '../parts/waiting.tsx'
 import { store } from '../store.ts'
 import { EncodingChoice, type TopicSchemas, useTopicSchemas } from './encoding.tsx'
+import { decodingOf } from './proto-files.ts'
+import { Select } from '../parts/change-form.tsx'
 
 type Part = 'key' | 'value'
 
@@ -41,12 +43,13 @@ interface Before {
 }
 
 function beforeOf(again: RecordJson, part: Part, schemas: TopicSchemas): Before {
-  const text = schemas[part] && (part === 'key' ? again.decodedKey : again.decodedValue)?.text
+  const canEncode = schemas[part] !== undefined || (part === 'value' && schemas.plain !== undefined)
+  const text = canEncode ? (part === 'key' ? again.decodedKey : again.decodedValue)?.text : undefined
   return { stored: again[part], shown: text ?? again[part], isDecoded: text !== undefined }
 }
 
 /** Returns the request for the form's fields. Throws an error to show to the user. */
-function requestOf(fields: FormData, again: RecordJson | undefined, schemas: TopicSchemas): object {
+async function requestOf(topic: string, fields: FormData, again: RecordJson | undefined, schemas: TopicSchemas): Promise<object> {
   const text = (name: string): string => fieldOf(fields, name)
   const contentOf = (part: Part, isNull: boolean): readonly [content: BytesJson, subject?: string] => {
     const subject = text(`${part}Subject`)
@@ -64,7 +67,9 @@ function requestOf(fields: FormData, again: RecordJson | undefined, schemas: Top
   const outdated = [keySubject && '__key_schema_id', subject && '__value_schema_id']
   const headers = parseHeaders(text('headers'), again?.headers ?? []).filter((header) => !outdated.includes(header.key))
   const partition = text('partition') === '' ? undefined : Number(text('partition'))
-  return { key, keySubject, value, subject, headers, partition, message: text('message') || undefined }
+  const isPlain = subject !== undefined && schemas.plain !== undefined
+  const encoding = isPlain ? { proto: (await decodingOf(topic))['proto'] ?? '' } : { subject }
+  return { key, keySubject, value, ...encoding, headers, partition, message: text('message') || undefined }
 }
 
 function Fields({ topic, again, onSent, schemas }: FormProps & { readonly schemas: TopicSchemas }) {
@@ -76,7 +81,7 @@ function Fields({ topic, again, onSent, schemas }: FormProps & { readonly schema
     setSent(undefined)
     run(async () => {
       const path = `/api/topics/${encodeURIComponent(topic)}/records`
-      setSent(await store.connection?.request<Sent>('POST', path, requestOf(fields, again, schemas)))
+      setSent(await store.connection?.request<Sent>('POST', path, await requestOf(topic, fields, again, schemas)))
       onSent()
     })
   }
@@ -148,6 +153,9 @@ function PartFields({
           schema={schema}
           isDefault={isEncoded}
         />
+      )}
+      {!isKey && schemas.plain !== undefined && (
+        <Select label="Encoding of the value" name="valueSubject" value={isEncoded ? schemas.plain : ''} options={[schemas.plain, ['', 'No schema']]} />
       )}
       {!isKey && schema?.schemaType === 'PROTOBUF' && (
         <label>

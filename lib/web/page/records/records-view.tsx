@@ -15,6 +15,8 @@ import { QueryForm } from './query-form.tsx'
 import { startText } from './start-text.ts'
 import { type ListedRecord, useRecords, type RecordQuery } from './use-records.ts'
 import { fieldText, lineOf } from './values.ts'
+import { isReadOnly } from '../console.ts'
+import { ProtoChoice } from './proto-choice.tsx'
 
 interface RecordsProps {
   readonly topic: string
@@ -29,7 +31,8 @@ export function Records({ topic, partitions, onSent }: RecordsProps) {
   useStore()
   const { query } = useRoute()
   const criteria = criteriaOf(topic, query)
-  const { records, status, problem, more } = useRecords(criteria)
+  const [protoVersion, setProtoVersion] = useState(0)
+  const { records, status, problem, more } = useRecords(criteria, protoVersion)
   const [columns, setColumns] = useColumns(topic)
   const position = parsePosition(query.get('at') ?? '')
   const index = records.findIndex((row) => row.partition === position?.partition && row.offset === position.offset)
@@ -45,15 +48,16 @@ export function Records({ topic, partitions, onSent }: RecordsProps) {
         ? { ...position, offset: position.offset - step }
         : records[index + step]
   const isForward = criteria.from !== '' && criteria.search === '' && criteria.where === ''
-  const send = (
+  const send = !isReadOnly && (
     <button type="button" class="primary" onClick={() => setSending({ again: undefined })}>
       Send a record
     </button>
   )
   return (
     <>
-      <QueryForm criteria={criteria} from={query.get('from') ?? ''} partitions={partitions} action={send}>
+      <QueryForm criteria={criteria} query={query} partitions={partitions} action={send}>
         <ColumnChoice records={records} fields={columns} choose={setColumns} />
+        <ProtoChoice topic={topic} version={protoVersion} onChange={() => setProtoVersion(protoVersion + 1)} />
         <DownloadButton criteria={criteria} />
       </QueryForm>
       {problem !== '' && (
@@ -96,9 +100,10 @@ function criteriaOf(topic: string, query: URLSearchParams): RecordQuery {
     topic,
     partition: param('partition'),
     from: startText(param('from'), Date.now()),
+    until: startText(param('until'), Date.now()),
     search: param('search'),
     where: param('where'),
-    follows: param('follow') !== 'no',
+    follows: param('follow') !== 'no' && param('until') === '',
   }
 }
 

@@ -7,6 +7,7 @@ import { readEvents, type StreamListener, StreamRejection } from '../live/event-
 import { store } from '../store.ts'
 import { count } from '../parts/text.ts'
 import { type Listed, statusOf } from './list-status.ts'
+import { decodingOf } from './proto-files.ts'
 
 /** A record in a list. `cut` holds the original length of a key or value that was truncated. */
 export interface ListedRecord extends RecordJson {
@@ -19,6 +20,8 @@ export interface RecordQuery {
   readonly partition: string
   /** The start time or offset. If it is empty, the newest records are shown. */
   readonly from: string
+  /** The time or offset before which the records end, or an empty string. */
+  readonly until: string
   readonly search: string
   readonly where: string
   readonly follows: boolean
@@ -72,14 +75,25 @@ class Reading {
   readonly #ended = new AbortController()
   #state = nothing
   #isScheduled = false
+  #decoding: Readonly<Record<string, string>> = {}
   /** The result of the search through the existing records, to which the counts of new records are added. */
   #searched: SearchProgress | undefined
 
   constructor(criteria: RecordQuery, onChange: (list: RecordList) => void) {
     this.#criteria = criteria
     this.#onChange = onChange
-    const isSearch = criteria.search !== '' || criteria.where !== ''
-    void (isSearch ? this.#search() : this.#list())
+    void this.#start()
+  }
+
+  async #start(): Promise<void> {
+    const { topic, search, where } = this.#criteria
+    try {
+      this.#decoding = await decodingOf(topic)
+    } catch (error) {
+      this.#show({ problem: error instanceof Error ? error.message : String(error) })
+      return this.#retry(() => this.#start())
+    }
+    return search !== '' || where !== '' ? this.#search() : this.#list()
   }
 
   end(): void {
@@ -97,11 +111,12 @@ class Reading {
   }
 
   #pathOf(base: string, parameters: Readonly<Record<string, string>>, resource = 'records'): string {
-    const { topic, partition } = this.#criteria
+    const { topic, partition, until } = this.#criteria
     const query = new URLSearchParams({
       ...parameters,
       cut,
-      decode: 'true',
+      ...this.#decoding,
+      ...(until === '' ? {} : { until }),
       ...(partition === '' ? {} : { partition }),
     })
     return `${base}/topics/${encodeURIComponent(topic)}/${resource}?${query.toString()}`
@@ -126,7 +141,9 @@ class Reading {
     if (this.#ended.signal.aborted) return
     if (page === undefined) return this.#retry(() => this.#list())
     const { records, silent } = page
-    this.#show({ records, problem: '', status: statusOf(page, from), more: this.#moreOf(page), isRead: true })
+    const isEmptyRange = this.#criteria.until !== '' && records.length + silent.length === 0
+    const status = isEmptyRange ? 'There are no records in this range.' : statusOf(page, from)
+    this.#show({ records, problem: '', status, more: this.#moreOf(page), isRead: true })
     if (silent.length > 0) return this.#retry(() => this.#list())
     if (from === '' && follows) await this.#follow({ after: page.newer })
   }
@@ -261,8 +278,8 @@ class Reading {
  * Loads records while the component is mounted, and reloads them after a failover. The old records stay visible until
  * the new node responds.
  */
-export function useRecords(criteria: RecordQuery): RecordList {
-  const queryKey = JSON.stringify(criteria)
+export function useRecords(criteria: RecordQuery, version: number): RecordList {
+  const queryKey = JSON.stringify([criteria, version])
   const [list, setList] = useState({ ...nothing, queryKey })
   useEffect(() => {
     const reading = new Reading(criteria, (next) =>

@@ -28,7 +28,8 @@ const maxLineBytes = 64
 export function lineOf(value: BytesJson): string {
   if (value === null) return '∅'
   const text = textOf(value)
-  if (text !== undefined) return text
+  // Python escapes every character outside of ASCII in its JSON.
+  if (text !== undefined) return /^\s*(\{\s*"|\[\s*["{[])/.test(text) ? unescaped(text) : text
   const bytes = bytesOf(value)
   const format = formatOf(bytes)
   if (format === undefined) return hexLineOf(bytes)

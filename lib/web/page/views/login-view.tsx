@@ -3,6 +3,7 @@ import type { Connection } from '../live/connection.ts'
 import { Brand } from '../parts/sidebar.tsx'
 import { fieldOf } from '../parts/text.ts'
 import { Title } from '../parts/title.tsx'
+import { ClusterChoice } from '../parts/cluster-choice.tsx'
 
 /** Asks for a user name and password. `isWrong` is set if the previous credentials were rejected. */
 export function LoginView({ connection, isWrong }: { readonly connection: Connection; readonly isWrong: boolean }) {
@@ -14,6 +15,7 @@ export function LoginView({ connection, isWrong }: { readonly connection: Connec
   return (
     <main class="login card">
       <Brand />
+      <ClusterChoice view="overview" />
       <Title>Log in</Title>
       <p class="quiet">
         Use the credentials of a cluster user. <code>samsa user settings admin --for page</code> prints a URL that logs

@@ -6,6 +6,8 @@ import { describeStore } from '../../../../lib/protocol/schemas/10009-describe-s
 import { describeLogDirs } from '../../../../lib/protocol/schemas/35-describe-log-dirs.ts'
 import { viewRemoteCluster } from '../../../../lib/tools/cli/status/remote-status.ts'
 import { testNode } from '../../../node/server/node.ts'
+import { once } from 'node:events'
+import { createServer } from 'node:net'
 
 t.test('gives advice for a full disk', async (t) => {
   const full = { errorCode: 0, results: [{ errorCode: 0, logDir: 'data', topics: [], usableBytes: 0 }] }
@@ -26,4 +28,16 @@ t.test('advises putting missing segment files back', async (t) => {
   t.strictSame((await viewRemoteCluster(cluster, 10_000)).problems, [
     'Node 1 has 2 segment files that are missing or too short, such as segments/orders-0.1/0.1.log. Put the files back and restart the node, before you delete any records.',
   ])
+})
+
+t.test('reports an advertised address that it cannot reach, without a warning that fails health checks', async (t) => {
+  const { port } = await testNode(t)
+  const deps = clientDeps()
+  const closed = createServer((socket) => socket.destroy())
+  await once(closed.listen(0, '127.0.0.1'), 'listening')
+  const connect = ({ host }, listener) => deps.connect({ host: '127.0.0.1', port: host === 'mapped' ? port : closed.address().port }, listener)
+  const cluster = new Cluster({ bootstrap: [{ host: 'mapped', port }] }, { ...deps, connect })
+  t.teardown(() => (cluster.close(), closed.close()))
+  const { unreachableAddresses, warnings } = await viewRemoteCluster(cluster, 60_000)
+  t.strictSame([unreachableAddresses, warnings], [[{ id: 1, address: `127.0.0.1:${port}` }], []])
 })

@@ -99,10 +99,10 @@ for (const [title, path, named] of [
     })
   })
 
-t.test('a read-only profile allows only the commands that read', async (t) => {
+t.test('a read-only profile allows only the commands that read, and the server that enforces it', async (t) => {
   await output(`profile create guarded -b ${remote.bootstrap} --read-only`)
   await checkCases(t, await runSelecting('--profile', 'guarded'), ({ line, code }) =>
-    assert.equal(code, expected.reads.includes(line) ? (realHandlers[line] ?? finished) : 4),
+    assert.equal(code, [...expected.reads, 'http'].includes(line) ? (realHandlers[line] ?? finished) : 4),
   )
 })
 

@@ -1,6 +1,6 @@
 /** Tests with real commands which cluster is used, and what profiles and closed output do. */
 import assert from 'node:assert/strict'
-import { chmod, readFile, stat, writeFile } from 'node:fs/promises'
+import { chmod, mkdir, readFile, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
 import { assertMatch, containing } from '../../../support/assertions.ts'
@@ -110,6 +110,34 @@ t.test('with closed output, a change is completed, and a consumer commits nothin
   t.equal(await output(consume), 'a\n')
 })
 
+t.test('after a local cluster is removed, its folder does not delete in the current profile', async (t) => {
+  await mkdir(join(cwd, 'wiped', 'scripts'), { recursive: true })
+  const up = await run('up --nodes 1 --port 0 --timeout 120', { SAMSA_PROFILE: 'far' }, 'wiped')
+  t.equal((await run('down --wipe --grace 1', {}, 'wiped')).code, 0)
+  assertMatch(t, up, { code: 0, stderr: /commands will use profile "far" instead of this cluster/ })
+  for (const [line, folder, code] of [
+    ['topic delete remote --if-exists', 'wiped', 2],
+    ['topic empty remote', 'wiped/scripts', 2],
+    ['topic describe remote', 'wiped', 0],
+    ['topic empty remote --profile far', 'wiped', 0],
+    ['topic empty remote', '.', 0],
+    ['profile use far', 'wiped', 0],
+    ['topic empty remote', 'wiped', 2],
+    ['profile use far --forget-local', 'wiped/scripts', 0],
+    ['topic empty remote', 'wiped', 0],
+  ] as const)
+    t.equal((await run(line, {}, folder)).code, code, `${line} in ${folder}`)
+})
+
+t.test('a replaced profile stays read-only, and names the settings that it drops', async (t) => {
+  await writeFile(join(cwd, 'app'), 'bootstrap.servers=127.0.0.1:1\nschema.registry.url=http://127.0.0.1:1\nacks=1\nssl.provider=x')
+  const create = (flag: string) => run(`profile create kept --command-config app --replace --json ${flag}`)
+  assertMatch(t, await create('--read-only'), { stdout: /"registry":"http:/, stderr: /not saved: acks, ssl.provider\./ })
+  assertMatch(t, await create('--verbose'), { stdout: /"readOnly":true/, stderr: /stays read-only/ })
+  assertMatch(t, await create('--read-write'), { stdout: /"readOnly":false/ })
+  await output('profile delete kept')
+})
+
 t.test('profiles are private, are listed without secrets, and survive bad input', async (t) => {
   const path = env.SAMSA_PROFILES_FILE
   const login = 'security.protocol=sasl_ssl\nsasl.mechanisms=PLAIN\nsasl.username=u\n'
@@ -139,7 +167,7 @@ t.test('profiles are private, are listed without secrets, and survive bad input'
     profiles: [{ name: 'p', bootstrap: 'h:1', protocol: 'SASL_SSL', registry: 'https://h', readOnly: true }],
   })
   await writeFile(path, '{"secret')
-  const stderr = `samsa: ${path} is not a valid profiles file.\n  Correct it, or move it away and create the profiles again.\n`
+  const stderr = `samsa: ${path} is not a valid profiles file.\n  It has invalid JSON in line 1.\n  Correct it, or move it away and create the profiles again.\n`
   t.strictSame(await run('profile create q -b h:1 --verbose'), { code: 1, stdout: '', stderr })
   t.equal(await readFile(path, 'utf8'), '{"secret')
   t.strictSame(await run('topic list --quiet', {}, 'project'), { code: 0, stdout: 'local\n', stderr: '' })

@@ -60,11 +60,11 @@ t.test('apply retries a temporary error, and reports a permanent one', async (t)
   t.equal((await run('topic list --quiet')).out, 'a\n')
 })
 
-t.test("the alias of kafka-topics.sh refuses a name for which Kafka's tool would select other topics", async (t) => {
+t.test("the alias of kafka-topics.sh refuses regular expressions, and uses an existing name literally", async (t) => {
   const { run } = await start(t, { topics: { 'tmp-1': {}, 'tmp.1': {}, 'tmp.2': {} } })
   for (const action of ['--delete --yes --if-exists', '--describe', '--alter --partitions 2'])
-    for (const name of ['tmp-.*', 'tmp-*', 'tmp-1,tmp.2', 'tmp.1'])
+    for (const name of ['tmp-.*', 'tmp-*', 'tmp-1,tmp.2', 'tm..1'])
       t.equal((await run(`kafka-topics.sh ${action} --topic ${name}`)).code, 2, `${action} ${name}`)
-  t.equal((await run('kafka-topics.sh --delete --topic tmp.2')).code, 0)
-  t.equal((await run('kafka-topics.sh --list')).out, 'tmp-1\ntmp.1\n')
+  t.equal((await run('kafka-topics.sh --delete --topic tmp.1')).code, 0)
+  t.equal((await run('kafka-topics.sh --list')).out, 'tmp-1\ntmp.2\n')
 })

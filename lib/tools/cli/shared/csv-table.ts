@@ -1,4 +1,4 @@
-/** Converts a CSV or TSV sample to JSON objects. Cells keep their spelling, and each column has one JSON type. */
+/** Converts a CSV or TSV file to JSON objects. Cells keep their spelling, and each column has one JSON type. */
 import { repeatedIn } from '../../../common/lists.ts'
 import { usageFailure } from '../../common/failure.ts'
 import { csvRecords } from '../../connect/connectors/files/csv.ts'
@@ -11,8 +11,17 @@ interface Row {
 
 const delimiters = ['\t', ';', ',', '|'] as const
 
-/** Returns one JSON object for each row below the header. Throws Failure. */
-export function tableObjects(content: string, warn: (note: string) => void): readonly string[] {
+/** The header and the rows of a file. */
+export interface CsvTable {
+  readonly names: readonly string[]
+  readonly headerLine: number
+  /** The lines of the titles and comments above the header. */
+  readonly skippedLines: readonly number[]
+  readonly rows: readonly (Row & { readonly json: string })[]
+}
+
+/** Reads a table, with one JSON object for each row below the header. Throws Failure. */
+export function readTable(content: string, warn: (note: string) => void): CsvTable {
   const text = content.includes('\n') ? content : content.replaceAll('\r', '\n')
   // Excel names the delimiter in an optional first line.
   const declared = /^"?sep=(.)/i.exec(text)?.[1]
@@ -53,7 +62,13 @@ export function tableObjects(content: string, warn: (note: string) => void): rea
       warn(`column "${name}" is sent as text, because ${values[odd]} in line ${body[odd]?.line} is not a plain number.`)
     return [{ name: JSON.stringify(name), values }]
   })
-  return body.map((_, index) => `{${columns.map(({ name, values }) => `${name}:${values[index]}`).join(',')}}`)
+  const jsonAt = (index: number): string => `{${columns.map(({ name, values }) => `${name}:${values[index]}`).join(',')}}`
+  return {
+    names,
+    headerLine: header?.line ?? 1,
+    skippedLines: rows.slice(0, Math.max(0, start)).map(({ line }) => line),
+    rows: body.map((row, index) => ({ ...row, json: jsonAt(index) })),
+  }
 }
 
 function isComment(row: Row | undefined, next: Row | undefined, width: number): boolean {

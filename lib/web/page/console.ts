@@ -1,0 +1,13 @@
+/** The settings that `samsa http` puts into the page. */
+import type { ConsoleSettings } from '../http/types.ts'
+
+const encoded = typeof document === 'undefined' ? undefined : document.body.dataset['console']
+
+/** Undefined if a node serves the page. */
+export const consoleSettings = encoded === undefined ? undefined : (JSON.parse(decodeURIComponent(encoded)) as ConsoleSettings)
+
+/** The prefix of all requests. It names the profile, so an old tab cannot reach another cluster on the same port. */
+export const clusterPath: string = consoleSettings?.current.path ?? ''
+
+/** Whether the server rejects changes, so that their controls are hidden. */
+export const isReadOnly: boolean = consoleSettings?.current.readOnly === true
