@@ -294,9 +294,23 @@ const known: Readonly<Record<number, readonly (ErrorName | Since | Before)[]>> =
   80: [...controller, 'INCONSISTENT_CLUSTER_ID', 'DUPLICATE_VOTER', 'UNSUPPORTED_VERSION'],
   81: [...controller, 'INCONSISTENT_CLUSTER_ID', 'VOTER_NOT_FOUND', 'UNSUPPORTED_VERSION'],
   ...Object.fromEntries([83, 84, 85, 86, 87].map((key) => [key, shareState])),
+  88: [
+    ...loading,
+    'INVALID_REQUEST',
+    'UNSUPPORTED_VERSION',
+    'UNKNOWN_MEMBER_ID',
+    'FENCED_MEMBER_EPOCH',
+    'FENCED_INSTANCE_ID',
+    'UNRELEASED_INSTANCE_ID',
+    'GROUP_ID_NOT_FOUND',
+    'GROUP_MAX_SIZE_REACHED',
+    'STREAMS_INVALID_TOPOLOGY',
+  ],
+  89: [...loading, 'INVALID_GROUP_ID', 'GROUP_ID_NOT_FOUND'],
   90: [...shareGroups, ...shareState],
   91: [...shareGroups, ...shareState, 'NON_EMPTY_GROUP'],
   92: [...shareGroups, ...shareState, 'NON_EMPTY_GROUP'],
+  93: ['UNSUPPORTED_VERSION'],
 }
 
 /** API keys at or above this value are specific to Samsa. */

@@ -38,11 +38,16 @@ const abort = buildMarker({ producerId: 0, producerEpoch: 0, coordinatorEpoch: 0
   batchHeaderBytes,
 )
 
-/** Returns all state that recovery must restore. */
-async function contentOf(log: PartitionLog) {
+/**
+ * Returns all state that recovery must restore. The replay of a truncation may rebuild the producers from the log
+ * start, so it may forget those whose records are all deleted.
+ */
+async function contentOf(log: PartitionLog, { wasTruncated = false } = {}) {
   const { logStartOffset, logEndOffset, sizeBytes, isDamaged, segments } = log
   const batches = (await batchesOf(log)).map((batch) => batch.toString('hex'))
-  const producers = JSON.stringify([...log.producers.all()].sort((a, b) => a.producerId - b.producerId))
+  const present = new Set((await batchesOf(log)).map((batch) => producerId(batch)))
+  const required = [...log.producers.all()].filter((state) => !wasTruncated || present.has(state.producerId))
+  const producers = JSON.stringify(required.sort((a, b) => a.producerId - b.producerId))
   // The last epoch of an empty log does not matter.
   const epochs = batches.length === 0 ? [] : log.epochs.entries
   const transactions = [log.producers.firstOpenOffset, log.transactions.aborted, log.transactions.unreplicated]
@@ -227,6 +232,7 @@ t.test('every startup restores the logs after random full disks and kills', asyn
         await store.logs.open(partition(1)),
         await store.logs.open(partition(2)),
       ]
+      const histories = logs.map(() => ({ wasTruncated: false }))
       for (let step = random.below(12); step > 0; step--) {
         const fault = random.below(4) === 0 ? faults[random.below(3) === 0 ? 'index' : 'journal'] : undefined
         if (fault !== undefined) Object.assign(fault, { write: noSpace, writeAnyway: random.below(2) === 0 })
@@ -251,6 +257,7 @@ t.test('every startup restores the logs after random full disks and kills', asyn
             pending.push(log.deleteTo(log.logStartOffset + random.below(log.storedEndOffset - log.logStartOffset + 1)))
           else pending.push(log.resetTo(random.below(1000)))
           if (what >= 16 && what < 20) epoch++
+          if (what >= 16 && what < 18) histories[logs.indexOf(log)].wasTruncated = true
         }
         let isSettled = false
         void Promise.allSettled(pending).then(() => (isSettled = true))
@@ -262,10 +269,12 @@ t.test('every startup restores the logs after random full disks and kills', asyn
       }
       // Background writes that began on the full disk may fail only now.
       await until('all is flushed', () => store.logs.flush().then(() => true, isFull))
-      const before = await Promise.all(logs.map(contentOf))
+      const before = await Promise.all(logs.map((log, n) => contentOf(log, histories[n])))
       if (random.below(3) === 0) await store.close()
       store = await mortal.open()
-      const after = await Promise.all([0, 1, 2].map(async (n) => contentOf(await store.logs.open(partition(n)))))
+      const after = await Promise.all(
+        [0, 1, 2].map(async (n) => contentOf(await store.logs.open(partition(n)), histories[n])),
+      )
       if (!t.strictSame(after, before, `round ${round}, life ${life}`)) return
     }
   }

@@ -82,12 +82,12 @@ const codecs: Readonly<Record<string, (bytes: Buffer, sample: Sample) => Result>
     t.equal(hasStreamsGroups, false, 'the release does not support streams groups')
     t.equal(hasShareGroups, false, 'the release does not support share groups')
     t.equal(
-      encoded.subarray(-4).toString('hex'),
-      '60017001',
-      'fields 12 and 14 are appended, which the release ignores',
+      encoded.subarray(-6).toString('hex'),
+      '600170017801',
+      'fields 12, 14 and 15 are appended, which the release ignores',
     )
     return {
-      encoded: encoded.subarray(0, -4),
+      encoded: encoded.subarray(0, -6),
       decoded: {
         local: { clusterId: hello?.clusterId, ...peer, release: hello?.release },
         wanted: hello?.wantedNodeId,

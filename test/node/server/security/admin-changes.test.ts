@@ -8,7 +8,7 @@ import { createTopic, testNode } from '../node.ts'
 const readOnly =
   /Describe|Fetch$|^(List|Read)|^(ApiVersions|OffsetForLeaderEpoch|DumpLog|VerifyLog|BackupCut|BackupRead)$/
 const applicationTraffic =
-  /Heartbeat$|Txn$|^Sasl|^(Join|Sync|Leave)Group$|^(Produce|Metadata|FindCoordinator|InitProducerId|TxnOffsetCommit|ShareAcknowledge)$/
+  /Heartbeat$|Txn$|DescriptionUpdate$|^Sasl|^(Join|Sync|Leave)Group$|^(Produce|Metadata|FindCoordinator|InitProducerId|TxnOffsetCommit|ShareAcknowledge)$/
 
 t.test('every API is audited, read-only or application traffic, with known exceptions', async (t) => {
   const others = Object.values(schemas)
