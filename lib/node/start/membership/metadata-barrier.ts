@@ -45,7 +45,8 @@ const resolvingApis: ReadonlySet<string> = new Set([
   'AlterShareGroupOffsets',
   'DeleteShareGroupOffsets',
 ])
-const resolvingLimitMs: Millis = 5000
+/** A broker that needs longer is about to lose its leaderships, so its client should try again elsewhere. */
+const resolvingLimitMs: Millis = 1500
 
 /** Returns whether this broker has replayed all changes that were committed before the call. Throws ApiError. */
 export async function confirmMetadata(
