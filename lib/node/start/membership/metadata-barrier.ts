@@ -5,7 +5,7 @@
  * Availability takes precedence. If the controller or the local disk is slow, the broker responds from its current
  * metadata, and briefly stops waiting. A change that resolves topic names fails instead.
  */
-import { ApiError } from '../../../common/errors.ts'
+import { ApiError, type ErrorName } from '../../../common/errors.ts'
 import type { Millis, NodeId } from '../../../common/ids.ts'
 import type { Clock, Logger } from '../../../common/deps.ts'
 import type { Turns } from '../../../io/turns.ts'
@@ -37,16 +37,19 @@ const describingApis: ReadonlySet<string> = new Set([
   'DescribeTrends',
 ])
 
-/** The changes that a broker makes itself to topics that the client names. A name may belong to a new topic by now. */
-const resolvingApis: ReadonlySet<string> = new Set([
-  'DeleteRecords',
-  'OffsetDelete',
-  'WriteTxnMarkers',
-  'AlterShareGroupOffsets',
-  'DeleteShareGroupOffsets',
+/**
+ * The changes that a broker makes itself to topics that the client names. A name may belong to a new topic by now. If
+ * the broker cannot confirm its metadata, the error makes the client look for the responsible broker again.
+ */
+const resolvingApis = new Map<string, ErrorName>([
+  ['DeleteRecords', 'NOT_LEADER_OR_FOLLOWER'],
+  ['WriteTxnMarkers', 'NOT_LEADER_OR_FOLLOWER'],
+  ['OffsetDelete', 'COORDINATOR_NOT_AVAILABLE'],
+  ['AlterShareGroupOffsets', 'COORDINATOR_NOT_AVAILABLE'],
+  ['DeleteShareGroupOffsets', 'COORDINATOR_NOT_AVAILABLE'],
 ])
 /** A broker that needs longer is about to lose its leaderships, so its client should try again elsewhere. */
-const resolvingLimitMs: Millis = 1500
+const resolvingLimitMs: Millis = 1000
 
 /** Returns whether this broker has replayed all changes that were committed before the call. Throws ApiError. */
 export async function confirmMetadata(
@@ -82,8 +85,9 @@ export class MetadataBarrier {
 
   /** Puts the barrier in front of an API that describes or resolves metadata, and returns other APIs unchanged. */
   wrap(api: ApiHandler): ApiHandler {
-    if (resolvingApis.has(api.schema.name))
-      return { ...api, handle: (request, context) => this.#confirm().then(() => api.handle(request, context)) }
+    const failure = resolvingApis.get(api.schema.name)
+    if (failure !== undefined)
+      return { ...api, handle: (request, context) => this.#confirm(failure).then(() => api.handle(request, context)) }
     if (!describingApis.has(api.schema.name)) return api
     return {
       ...api,
@@ -115,7 +119,7 @@ export class MetadataBarrier {
   }
 
   /** Without an active controller, the lease decides whether this broker may still act on its metadata. */
-  async #confirm(): Promise<void> {
+  async #confirm(failure: ErrorName): Promise<void> {
     const hasController = (): boolean => this.#deps.quorum.leader !== undefined && this.#deps.isCutOff?.() !== true
     if (!hasController()) return
     const isConfirmed = await this.#deps.confirmMetadata(resolvingLimitMs).catch((error: unknown) => {
@@ -123,7 +127,7 @@ export class MetadataBarrier {
       throw error
     })
     if (!isConfirmed && hasController())
-      throw new ApiError('REQUEST_TIMED_OUT', `node ${this.#nodeId} has not caught up with the active controller`)
+      throw new ApiError(failure, `node ${this.#nodeId} has not caught up with the active controller`)
   }
 
   #start(): Promise<void> {
