@@ -83,9 +83,12 @@ export class Evidence {
     if (this.#missing !== undefined) this.#missing.since += pauseMs
   }
 
-  /** Records any response of another node. Even a rejection proves that the node is reachable. */
-  heard(now: Millis): void {
-    this.#heardAt = now
+  /**
+   * Records any response of another node. Even a rejection proves that the node is reachable. A link whose round trip
+   * outlasts a lease can carry neither a lease nor a relayed request, so it counts as silent.
+   */
+  heard(sentAt: Millis, now: Millis): void {
+    if (now - sentAt < this.#times.leaseMs) this.#heardAt = now
   }
 
   /** Records the response of another node's controller to a heartbeat. */
@@ -142,7 +145,7 @@ export class Evidence {
   }
 
   #witnessed(id: NodeId | 'controller', witness: Omit<Witness, 'validUntil'>, now: Millis): void {
-    this.heard(now)
+    this.#heardAt = now
     this.#witnesses.set(id, { ...witness, validUntil: now + this.#times.evidenceMs })
   }
 }

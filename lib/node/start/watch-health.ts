@@ -1,4 +1,5 @@
 /** Connects a broker's health monitor to its event loop, its disk and its peers. */
+import type { Millis } from '../../common/ids.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import { HealthMonitor } from '../broker/health/health-monitor.ts'
 import { pingBroker, type PingResponse } from '../broker/leadership/follower-polls.ts'
@@ -18,7 +19,10 @@ export function avoidsSlowBrokers(config: BrokerConfig): boolean {
 }
 
 /** Creates the monitor, which collects no evidence until it is started. */
-export function watchHealth(context: BrokerContext, onResponse: (response: PingResponse) => void): HealthMonitor {
+export function watchHealth(
+  context: BrokerContext,
+  onResponse: (response: PingResponse, sentAt: Millis) => void,
+): HealthMonitor {
   const askNode = askService(context, 'leadership')
   const { config, settings, quorum, peers, store, clock, runningClock, logger, faults, shutdown } = context
   const health = new HealthMonitor(
@@ -36,8 +40,9 @@ export function watchHealth(context: BrokerContext, onResponse: (response: PingR
       isOverloaded: () =>
         context.turns.hasBacklog && Object.values(context.budget.pools).some(({ hasRoom }) => !hasRoom),
       async ping(...request) {
+        const sentAt = clock.monotonic()
         const response = await pingBroker(askNode, ...request)
-        if (response !== undefined) onResponse(response)
+        if (response !== undefined) onResponse(response, sentAt)
         return response
       },
     },

@@ -11,7 +11,13 @@ const replaced = { leasedEndOffset: 11, replacedEndOffset: 11 }
 const rejection = await pingBroker(() => Promise.reject(new PeerError('failed', 'starting')), 2, 1000, undefined)
 
 /** Returns the times at which the authority changes. The broker has the metadata below offset 10, and one peer. */
-function changesOf({ response = () => undefined, roundTripMs = 0, pause = [0, 0], facts = () => ({}) }) {
+function changesOf({
+  response = () => undefined,
+  roundTripMs = 0,
+  isHeard = false,
+  pause = [0, 0],
+  facts = () => ({}),
+}) {
   const evidence = new Evidence(leaseTimes(2000, 500), { overdueAt: 1000, endsAt: 2000 })
   const changes = {}
   let latest = 'leased'
@@ -20,6 +26,7 @@ function changesOf({ response = () => undefined, roundTripMs = 0, pause = [0, 0]
     if (now === pause[1]) evidence.paused(pause[1] - pause[0])
     const testimony = now >= 1000 + roundTripMs ? response(now) : undefined
     if (testimony !== undefined) evidence.peerResponded(2, now - roundTripMs, testimony, now)
+    if (isHeard && now >= roundTripMs) evidence.heard(now - roundTripMs, now)
     evidence.observe({ received: 10, peers: [2], mayHaveQuorum: true, disk: 'good', ...facts(now) }, now)
     const state = evidence.authority(now) + (evidence.relay(now) === 2 ? ', relays' : '')
     if (state !== latest) changes[now] = latest = state
@@ -44,6 +51,11 @@ const cases = {
   'a slow peer with newer metadata cannot relay': [{ response: () => newer, roundTripMs: 700 }, { 2000: 'cutOff' }],
   'an earlier release cannot relay': [{ response: () => ({ leasedEndOffset: 11 }) }, { 2000: 'cutOff' }],
   'a slow disk': [{ response: () => leased, facts: () => ({ disk: 'slow' }) }, { 2000: 'cutOff, relays' }],
+  'other responses': [
+    { isHeard: true, roundTripMs: 1900 },
+    { 2000: 'doubtful', 4000: 'unconfirmed' },
+  ],
+  'other responses that take as long as a lease': [{ isHeard: true, roundTripMs: 2000 }, { 2000: 'cutOff' }],
   'silent peers': [{}, { 2000: 'cutOff' }],
   'a peer that pauses for less than a session': [
     { response: (now) => (now > 1000 && now < 2900 ? undefined : {}) },

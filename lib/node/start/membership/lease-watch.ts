@@ -126,8 +126,8 @@ export class LeaseWatch implements BrokerSession {
   }
 
   /** See `Evidence.heard`. */
-  heard(): void {
-    this.#evidence.heard(this.#now())
+  heard(sentAt: Millis): void {
+    this.#evidence.heard(sentAt, this.#now())
   }
 
   /** Reports whether the controller may consider the disk unwritable, and may therefore move all leaderships. */
