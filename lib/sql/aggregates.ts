@@ -1,110 +1,87 @@
 /** Aggregate functions. Their states are mergeable, because session windows can merge. */
+import { keyOf, order } from './comparison.ts'
 import { calculate, compareNumbers, type Numeric } from './numbers.ts'
-import { keyOf, numericOf, order, type Value } from './values.ts'
+import type { Value } from './values.ts'
 
-/** The state of one aggregate in one group. */
-export interface Aggregate {
-  add(value: Value, time: number): void
-  merge(other: Aggregate): void
-  readonly result: Value
+/** An aggregate function. `add` and `merge` return the new state, and may change their first argument. */
+export interface Aggregate<State = unknown> {
+  /** Whether the caller must convert the arguments to numbers, or the function sorts them. */
+  readonly takes: 'numbers' | 'sorted' | 'any'
+  /** Whether the state is a `Value` of constant size. Persistent queries store it, so its format must not change. */
+  readonly isBounded: boolean
+  start(): State
+  add(state: State, value: Value, time: number): State
+  merge(state: State, other: State): State
+  result(state: State): Value
 }
 
-class Count implements Aggregate {
-  result = 0
-  add(): void {
-    this.result++
-  }
-  merge(other: Count): void {
-    this.result += other.result
-  }
+const count: Aggregate<number> = {
+  takes: 'any',
+  isBounded: true,
+  start: () => 0,
+  add: (state) => state + 1,
+  merge: (state, other) => state + other,
+  result: (state) => state,
 }
 
-class Distinct implements Aggregate {
-  readonly #of: Aggregate
-  readonly #seen = new Map<string, { readonly value: Value; readonly time: number }>()
-  constructor(of: Aggregate) {
-    this.#of = of
-  }
-  add(value: Value, time: number): void {
-    const key = keyOf(value)
-    if (this.#seen.has(key)) return
-    this.#seen.set(key, { value, time })
-    this.#of.add(value, time)
-  }
-  merge(other: Distinct): void {
-    for (const { value, time } of other.#seen.values()) this.add(value, time)
-  }
-  get result(): Value {
-    return this.#of.result
-  }
+const sum: Aggregate<Numeric | null> = {
+  takes: 'numbers',
+  isBounded: true,
+  start: () => null,
+  add: (state, value) => calculate('+', state ?? 0, value as Numeric),
+  merge: (state, other) => (other === null ? state : calculate('+', state ?? 0, other)),
+  result: (state) => state,
 }
 
-class Sum implements Aggregate {
-  total: Numeric = 0
-  count = 0
-  add(value: Value): void {
-    const number = numericOf(value)
-    if (number === null) return
-    this.total = calculate('+', this.total, number)
-    this.count++
-  }
-  merge(other: Sum): void {
-    this.total = calculate('+', this.total, other.total)
-    this.count += other.count
-  }
-  get result(): Numeric | null {
-    return this.count === 0 ? null : this.total
-  }
+const average: Aggregate<readonly [total: Numeric, size: number]> = {
+  takes: 'numbers',
+  isBounded: true,
+  start: () => [0, 0],
+  add: ([total, size], value) => [calculate('+', total, value as Numeric), size + 1],
+  merge: ([total, size], other) => [calculate('+', total, other[0]), size + other[1]],
+  result: ([total, size]) => (size === 0 ? null : calculate('/', total, size)),
 }
 
-class Average extends Sum {
-  override get result(): Numeric | null {
-    return this.count === 0 ? null : calculate('/', this.total, this.count)
-  }
-}
+type Timed = readonly [value: Value, time: number]
 
 /** Keeps a single value, and replaces it whenever `isBetter` prefers a new one. */
-class Best implements Aggregate {
-  #best: { readonly value: Value; readonly time: number } | undefined
-  readonly #isBetter: (value: Value, time: number, best: { readonly value: Value; readonly time: number }) => boolean
-  constructor(isBetter: (value: Value, time: number, best: { value: Value; time: number }) => boolean) {
-    this.#isBetter = isBetter
-  }
-  add(value: Value, time: number): void {
-    if (this.#best === undefined || this.#isBetter(value, time, this.#best)) this.#best = { value, time }
-  }
-  merge(other: Best): void {
-    if (other.#best !== undefined) this.add(other.#best.value, other.#best.time)
-  }
-  get result(): Value {
-    return this.#best?.value ?? null
+function best(
+  takes: Aggregate['takes'],
+  isBetter: (candidate: Timed, kept: Timed) => boolean,
+): Aggregate<Timed | null> {
+  const merge = (state: Timed | null, other: Timed | null): Timed | null =>
+    state === null || (other !== null && isBetter(other, state)) ? other : state
+  return {
+    takes,
+    isBounded: true,
+    start: () => null,
+    add: (state, value, time) => merge(state, [value, time]),
+    merge,
+    result: (state) => state?.[0] ?? null,
   }
 }
 
-class Percentile implements Aggregate {
-  readonly #fraction: number
-  readonly #numbers: Numeric[] = []
-  constructor(fraction: number) {
-    this.#fraction = fraction
-  }
-  add(value: Value): void {
-    const number = numericOf(value)
-    if (number !== null) this.#numbers.push(number)
-  }
-  merge(other: Percentile): void {
-    for (const number of other.#numbers) this.#numbers.push(number)
-  }
-  get result(): Numeric | null {
-    const numbers = this.#numbers
-    const sorted = numbers.every((number) => typeof number === 'number')
-      ? Float64Array.from(numbers).sort()
-      : numbers.sort(compareNumbers)
-    const rank = this.#fraction * (sorted.length - 1)
-    const [low, high] = [sorted[Math.floor(rank)], sorted[Math.ceil(rank)]]
-    if (low === undefined || high === undefined) return null
-    // The weight is rounded, so that the error of the multiplication above does not show in an exact result.
-    const weight = Number((rank - Math.floor(rank)).toFixed(9))
-    return calculate('+', low, calculate('*', calculate('-', high, low), weight))
+function percentile(fraction: number): Aggregate<Numeric[]> {
+  return {
+    takes: 'numbers',
+    isBounded: false,
+    start: () => [],
+    add(numbers, value) {
+      numbers.push(value as Numeric)
+      return numbers
+    },
+    merge: (numbers, other) => numbers.concat(other),
+    result(numbers) {
+      const sorted = numbers.every((number) => typeof number === 'number')
+        ? Float64Array.from(numbers).sort()
+        : numbers.sort(compareNumbers)
+      const rank = fraction * (sorted.length - 1)
+      const [low, high] = [sorted[Math.floor(rank)], sorted[Math.ceil(rank)]]
+      if (low === undefined || high === undefined) return null
+      // The weight is rounded, so that the error of the multiplication above does not show in an exact result.
+      const weight = Number((rank - Math.floor(rank)).toFixed(9))
+      return calculate('+', low, calculate('*', calculate('-', high, low), weight))
+    },
   }
 }
 
@@ -113,20 +90,42 @@ export const percentiles: ReadonlySet<string> = new Set(['percentile', 'percenti
 
 /** Aggregate factories, keyed by name. As in SQL, nulls are ignored, and `count(*)` counts rows. */
 export const aggregates: Readonly<Record<string, (fraction: number) => Aggregate>> = {
-  count: () => new Count(),
-  sum: () => new Sum(),
-  avg: () => new Average(),
-  min: () => new Best((value, _, best) => order(value, best.value) < 0),
-  max: () => new Best((value, _, best) => order(value, best.value) > 0),
-  percentile: (fraction) => new Percentile(fraction),
-  percentile_cont: (fraction) => new Percentile(fraction),
-  median: () => new Percentile(0.5),
+  count: () => count,
+  sum: () => sum,
+  avg: () => average,
+  min: () => best('sorted', ([value], [kept]) => order(value, kept) < 0),
+  max: () => best('sorted', ([value], [kept]) => order(value, kept) > 0),
+  percentile,
+  percentile_cont: percentile,
+  median: () => percentile(0.5),
   /** `first` and `last` order records by timestamp. */
-  first: () => new Best((_, time, best) => time < best.time),
-  last: () => new Best((_, time, best) => time >= best.time),
+  first: () => best('any', ([, time], [, kept]) => time < kept),
+  last: () => best('any', ([, time], [, kept]) => time >= kept),
+}
+
+interface DistinctState {
+  readonly seen: Map<string, Timed>
+  inner: unknown
 }
 
 /** Wraps an aggregate so that it sees each value only once, as in `count(distinct …)`. */
-export function distinct(of: Aggregate): Aggregate {
-  return new Distinct(of)
+export function distinct(of: Aggregate): Aggregate<DistinctState> {
+  const add = (state: DistinctState, value: Value, time: number): DistinctState => {
+    const key = keyOf(value)
+    if (state.seen.has(key)) return state
+    state.seen.set(key, [value, time])
+    state.inner = of.add(state.inner, value, time)
+    return state
+  }
+  return {
+    takes: of.takes,
+    isBounded: false,
+    start: () => ({ seen: new Map(), inner: of.start() }),
+    add,
+    merge(state, other) {
+      for (const [value, time] of other.seen.values()) add(state, value, time)
+      return state
+    },
+    result: ({ inner }) => of.result(inner),
+  }
 }

@@ -1,70 +1,16 @@
 /** Compiles expressions into functions of a row. */
 import { nearest } from '../common/nearest.ts'
 import { aggregates } from './aggregates.ts'
+import { arithmetic, hasDuration } from './arithmetic.ts'
+import { compare } from './comparison.ts'
 import { functions, synonyms } from './functions.ts'
-import { calculate, doubleOf, type Operator, rounded } from './numbers.ts'
-import { type BinaryOperator, type Expression, SqlError } from './syntax.ts'
+import { calculate, rounded } from './numbers.ts'
+import { compilePath } from './paths.ts'
+import type { Compute, Row, Scope } from './rows.ts'
+import { type CastType, type Expression, SqlError } from './syntax.ts'
 import { functionAlternative } from './unsupported.ts'
-import { compare, dateOf, isContainer, isNumeric, numericOf, textOf, timeOf, type Value } from './values.ts'
-
-/** A record as queries see it. */
-export interface SqlRecord {
-  readonly topic: string
-  readonly partition: number
-  readonly offset: number
-  readonly time: number
-  readonly key: Value
-  readonly value: Value
-  readonly headers: { readonly [name: string]: Value }
-}
-
-/** The input of a compiled expression. */
-export interface Row {
-  /** One record, or two for a join. The second is null if a left join found no match. */
-  readonly records: readonly (SqlRecord | null)[]
-  /** The current array elements, if the query uses `unnest`. */
-  readonly elements?: readonly Value[]
-  /** In a grouped query, the values of the `group by` expressions followed by the aggregates. */
-  readonly computed?: readonly Value[]
-}
-
-/** A compiled expression. */
-export type Compute = (row: Row) => Value
-
-/** Tracks whether a field was read and whether it ever had a value, in order to detect misspelled names. */
-export interface FieldUse {
-  isRead: boolean
-  hasValue: boolean
-}
-
-/** The names and constructs that are available to an expression. */
-export interface Scope {
-  /** The names or aliases of the source topics. */
-  readonly sources: readonly string[]
-  readonly nowMs: number
-  /** The fields that the query reads, keyed by name. */
-  readonly fields: Map<string, FieldUse>
-  /** The aliases of the `unnest` clauses in `from`, in the order of `Row.elements`. */
-  readonly elements?: readonly string[]
-  /**
-   * Returns the index in `Row.elements` of an `unnest` call in the select list. Undefined where `unnest` is not
-   * allowed.
-   */
-  readonly elementAt?: ((call: Expression) => number | undefined) | undefined
-  /** Returns the index in `Row.computed` of a grouping key or aggregate, or undefined for any other expression. */
-  readonly computedAt?: ((expression: Expression) => number | undefined) | undefined
-}
-
-/** The built-in columns. This is a Map because a plain object would also match a field named `constructor`. */
-export const ownFields = new Map<string, (record: SqlRecord) => Value>([
-  ['_key', ({ key }) => key],
-  ['_value', ({ value }) => value],
-  ['_time', ({ time }) => dateOf(time)],
-  ['_partition', ({ partition }) => partition],
-  ['_offset', ({ offset }) => offset],
-  ['_headers', ({ headers }) => headers],
-  ['_topic', ({ topic }) => topic],
-])
+import { CalendarDate, textOf, timeOf, type Value } from './values.ts'
+import { conversions, reporter } from './warnings.ts'
 
 /** Compiles an expression. Throws SqlError if it is invalid in this scope. */
 export function compile(expression: Expression, scope: Scope): Compute {
@@ -79,9 +25,9 @@ export function compile(expression: Expression, scope: Scope): Compute {
     case 'duration':
       return () => expression.ms
     case 'path':
-      return path(expression.parts, scope)
+      return compilePath(expression.parts, scope)
     case 'not': {
-      const of = truth(inner(expression.of))
+      const of = condition(expression.of, scope)
       return (row) => {
         const value = of(row)
         return value === null ? null : !value
@@ -89,44 +35,28 @@ export function compile(expression: Expression, scope: Scope): Compute {
     }
     case 'negative': {
       const of = inner(expression.of)
+      const { number } = conversions(scope.observations, '"-"', scope.nowMs)
       return (row) => {
-        const value = numericOf(of(row))
+        const value = number(of(row))
         return value === null ? null : calculate('-', 0, value)
       }
     }
     case 'binary':
-      checkTimes([expression.left, expression.right], scope)
-      return binary(expression.operator, inner(expression.left), inner(expression.right), scope.nowMs)
+      return binary(expression, scope)
     case 'isNull': {
       const of = inner(expression.of)
       return (row) => (of(row) === null) !== expression.isNot
     }
     case 'like':
       return like(expression, inner(expression.of), inner(expression.pattern))
-    case 'in': {
-      const [of, list] = [inner(expression.of), expression.list.map(inner)]
-      return (row) => {
-        const value = of(row)
-        if (value === null) return null
-        const values = list.map((item) => item(row))
-        if (values.some((candidate) => compare(value, candidate, scope.nowMs) === 0)) return !expression.isNot
-        return values.includes(null) ? null : expression.isNot
-      }
-    }
-    case 'between': {
-      checkTimes([expression.of, expression.low, expression.high], scope)
-      const [of, low, high] = [inner(expression.of), inner(expression.low), inner(expression.high)]
-      return (row) => {
-        const value = of(row)
-        const [above, below] = [compare(value, low(row), scope.nowMs), compare(value, high(row), scope.nowMs)]
-        if ((above ?? 0) < 0 || (below ?? 0) > 0) return expression.isNot
-        return above === null || below === null ? null : !expression.isNot
-      }
-    }
+    case 'in':
+      return among(expression, scope)
+    case 'between':
+      return between(expression, scope)
     case 'case':
       return branches(expression, scope)
     case 'cast':
-      return cast(expression.type, inner(expression.of), scope.nowMs)
+      return cast(expression.type, inner(expression.of), scope)
     case 'call':
       return call(expression, scope)
   }
@@ -137,6 +67,8 @@ function checkTimes(compared: readonly Expression[], { nowMs }: Scope): void {
   if (!compared.some(isTime)) return
   for (const operand of compared) {
     if (operand.kind !== 'value' || typeof operand.value !== 'string' || timeOf(operand.value, nowMs) !== null) continue
+    if (Number.isNaN(nowMs))
+      throw new SqlError(`"${operand.value}" is not an absolute time, such as '2026-12-18 10:00'.`, operand)
     const today = new Date(nowMs).toISOString().slice(0, 10)
     throw new SqlError(
       `"${operand.value}" is not a time: write '${today} 05:10', in UTC, or '10m' for 10 minutes ago.`,
@@ -146,117 +78,104 @@ function checkTimes(compared: readonly Expression[], { nowMs }: Scope): void {
 }
 
 function isTime(expression: Expression): boolean {
-  if (expression.kind === 'cast') return expression.type === 'time'
+  if (expression.kind === 'cast') return expression.type === 'time' || expression.type === 'date'
   if (expression.kind === 'call') return expression.name === 'now' || expression.name === 'date_trunc'
   return expression.kind === 'path' && String(expression.parts.at(-1)).toLowerCase() === '_time'
 }
 
-/** Converts an expression to SQL's three-valued logic: true, false, or null for unknown. */
-export function truth(of: Compute): (row: Row) => boolean | null {
+/** Compiles a condition in SQL's three-valued logic: true, false, or null for unknown. */
+export function condition(expression: Expression, scope: Scope): (row: Row) => boolean | null {
+  const of = compile(expression, scope)
+  const { boolean } = conversions(scope.observations, 'a condition', scope.nowMs)
+  return (row) => boolean(of(row))
+}
+
+/** Returns a comparison that reports the values that it cannot compare. */
+function comparer(subject: string, { observations, nowMs }: Scope): (left: Value, right: Value) => number | null {
+  const report = reporter(
+    observations,
+    `${subject} could not compare {n} pair{|s} of values of different types, such as {value}.`,
+  )
+  return (left, right) =>
+    left === null || right === null ? null : (compare(left, right, nowMs) ?? report([left, right]))
+}
+
+function operandScope(expression: Expression, scope: Scope): Scope {
+  return hasDuration(expression) ? { ...scope, isNextToDuration: true } : scope
+}
+
+function among(expression: Expression & { readonly kind: 'in' }, scope: Scope): Compute {
+  const inner = (of: Expression): Compute => compile(of, operandScope(expression, scope))
+  const [of, list, difference] = [inner(expression.of), expression.list.map(inner), comparer('"in"', scope)]
   return (row) => {
     const value = of(row)
-    if (typeof value === 'boolean' || value === null) return value
-    return value === 'true' || (isNumeric(value) && doubleOf(value) !== 0)
+    if (value === null) return null
+    const values = list.map((item) => item(row))
+    if (values.some((candidate) => difference(value, candidate) === 0)) return !expression.isNot
+    return values.includes(null) ? null : expression.isNot
   }
 }
 
-function path(parts: readonly (string | number)[], { sources, fields, elements = [] }: Scope): Compute {
-  const [first = ''] = parts
-  const element = elements.indexOf(String(first))
-  const named = element < 0 && parts.length > 1 ? sources.indexOf(String(first)) : -1
-  // A topic name takes precedence over a field name, but only if it qualifies a field.
-  const from = element >= 0 || named >= 0 ? parts.slice(1) : parts
-  const own = element >= 0 ? undefined : ownFields.get(String(from[0]).toLowerCase())
-  const rest = own === undefined ? from : from.slice(1)
-  const read = (record: SqlRecord | null | undefined): Value => {
-    if (record === null || record === undefined) return null
-    return field(own === undefined ? record.value : own(record), rest)
-  }
-  // In a join, an unqualified name refers to the first topic with that field.
-  const compute: Compute =
-    element >= 0
-      ? (row) => field(row.elements?.[element] ?? null, from)
-      : named >= 0
-        ? ({ records }) => read(records[named])
-        : ({ records }) => read(records[0]) ?? read(records[1])
-  if (own !== undefined) return compute
-  const name = parts.join('.')
-  const use = fields.get(name) ?? { isRead: false, hasValue: false }
-  fields.set(name, use)
+function between(expression: Expression & { readonly kind: 'between' }, scope: Scope): Compute {
+  checkTimes([expression.of, expression.low, expression.high], scope)
+  const inner = (of: Expression): Compute => compile(of, operandScope(expression, scope))
+  const [of, low, high] = [inner(expression.of), inner(expression.low), inner(expression.high)]
+  const difference = comparer('"between"', scope)
   return (row) => {
-    const value = compute(row)
-    use.isRead = true
-    if (value !== null) use.hasValue = true
-    return value
+    const value = of(row)
+    const [above, below] = [difference(value, low(row)), difference(value, high(row))]
+    if ((above ?? 0) < 0 || (below ?? 0) > 0) return expression.isNot
+    return above === null || below === null ? null : !expression.isNot
   }
 }
 
-function field(value: Value, parts: readonly (string | number)[]): Value {
-  let current: Value | undefined = value
-  for (const part of parts) {
-    if (!isContainer(current)) return null
-    current = Object.hasOwn(current, part) ? (current as { readonly [name: string]: Value })[part] : undefined
-    if (current === undefined) return null
-  }
-  return current
-}
+const inequalities = {
+  '<': (difference: number) => difference < 0,
+  '<=': (difference: number) => difference <= 0,
+  '>': (difference: number) => difference > 0,
+  '>=': (difference: number) => difference >= 0,
+} as const
 
-function binary(operator: BinaryOperator, left: Compute, right: Compute, nowMs: number): Compute {
-  const compared = (test: (difference: number) => boolean): Compute => {
+function binary(expression: Expression & { readonly kind: 'binary' }, scope: Scope): Compute {
+  const { operator } = expression
+  if (operator === 'and' || operator === 'or') {
+    const [first, second] = [condition(expression.left, scope), condition(expression.right, scope)]
+    const decisive = operator === 'or'
     return (row) => {
-      const difference = compare(left(row), right(row), nowMs)
-      return difference === null ? null : test(difference)
+      const a = first(row)
+      if (a === decisive) return decisive
+      const b = second(row)
+      return b === decisive ? decisive : a === null || b === null ? null : !decisive
     }
   }
-  const calculated = (arithmetic: Operator): Compute => {
-    return (row) => {
-      const [first, second] = [left(row), right(row)]
-      const [a, b] = [numericOf(first), numericOf(second)]
-      if (a === null || b === null) return null
-      const result = calculate(arithmetic, a, b)
-      if (typeof result === 'number' && !Number.isFinite(result)) return null
-      // Adding a duration to a time, or subtracting it, yields a time.
-      const isTime = first instanceof Date !== second instanceof Date && (operator === '+' || operator === '-')
-      return isTime ? dateOf(doubleOf(result)) : result
+  if (operator !== '||') checkTimes([expression.left, expression.right], scope)
+  const inner = operandScope(expression, scope)
+  const [left, right] = [compile(expression.left, inner), compile(expression.right, inner)]
+  const unlessNull =
+    (apply: (a: Value, b: Value) => Value): Compute =>
+    (row) => {
+      const [a, b] = [left(row), right(row)]
+      return a === null || b === null ? null : apply(a, b)
     }
-  }
+  const differenceOf = comparer(`"${operator}"`, scope)
   switch (operator) {
-    case 'and':
-    case 'or': {
-      const [first, second] = [truth(left), truth(right)]
-      const decisive = operator === 'or'
-      return (row) => {
-        const a = first(row)
-        if (a === decisive) return decisive
-        const b = second(row)
-        return b === decisive ? decisive : a === null || b === null ? null : !decisive
-      }
-    }
     case '=':
     case '<>':
-      return (row) => {
-        const [a, b] = [left(row), right(row)]
-        return a === null || b === null ? null : (compare(a, b, nowMs) === 0) === (operator === '=')
-      }
+      return unlessNull((a, b) => (differenceOf(a, b) === 0) === (operator === '='))
     case '<':
-      return compared((difference) => difference < 0)
     case '<=':
-      return compared((difference) => difference <= 0)
     case '>':
-      return compared((difference) => difference > 0)
     case '>=':
-      return compared((difference) => difference >= 0)
-    case '+':
-    case '-':
-    case '*':
-    case '/':
-    case '%':
-      return calculated(operator)
+      return unlessNull((a, b) => {
+        const difference = differenceOf(a, b)
+        return difference === null ? null : inequalities[operator](difference)
+      })
     case '||':
-      return (row) => {
-        const [a, b] = [left(row), right(row)]
-        return a === null || b === null ? null : textOf(a) + textOf(b)
-      }
+      return unlessNull((a, b) =>
+        Array.isArray(a) && Array.isArray(b) ? (a.concat(b) as Value) : textOf(a) + textOf(b),
+      )
+    default:
+      return unlessNull(arithmetic(operator, expression, scope))
   }
 }
 
@@ -284,16 +203,16 @@ function like({ isNot, ignoresCase }: Like, of: Compute, pattern: Compute): Comp
 function branches(expression: Expression & { readonly kind: 'case' }, scope: Scope): Compute {
   const of = expression.of && compile(expression.of, scope)
   const all = expression.branches.map(({ when, then }) => {
-    const condition = compile(when, scope)
-    const isMet =
-      of === undefined ? truth(condition) : (row: Row) => compare(of(row), condition(row), scope.nowMs) === 0
-    return { isMet, then: compile(then, scope) }
+    if (of === undefined) return { isMet: condition(when, scope), then: compile(then, scope) }
+    const [candidate, difference] = [compile(when, scope), comparer('"case"', scope)]
+    return { isMet: (row: Row) => difference(of(row), candidate(row)) === 0, then: compile(then, scope) }
   })
   const otherwise = expression.otherwise === undefined ? () => null : compile(expression.otherwise, scope)
   return (row) => (all.find(({ isMet }) => isMet(row) === true)?.then ?? otherwise)(row)
 }
 
-function cast(type: (Expression & { readonly kind: 'cast' })['type'], of: Compute, nowMs: number): Compute {
+function cast(type: CastType, of: Compute, { observations, nowMs }: Scope): Compute {
+  const to = conversions(observations, `::${type}`, nowMs)
   return (row) => {
     const value = of(row)
     if (value === null) return null
@@ -301,15 +220,19 @@ function cast(type: (Expression & { readonly kind: 'cast' })['type'], of: Comput
       case 'text':
         return textOf(value)
       case 'number':
-        return numericOf(value)
+        return to.number(value)
       case 'int': {
-        const number = numericOf(value)
+        const number = to.number(value)
         return number === null ? null : rounded(number, 'trunc')
       }
       case 'boolean':
-        return truth(() => value)(row)
+        return to.boolean(value)
       case 'time':
-        return timeOf(value, nowMs)
+        return to.time(value)
+      case 'date': {
+        const time = to.time(value)
+        return time && new CalendarDate(new Date(time.getTime()).setUTCHours(0, 0, 0, 0))
+      }
     }
   }
 }
@@ -327,11 +250,11 @@ function call(expression: Expression & { readonly kind: 'call' }, scope: Scope):
       expression,
     )
   }
-  const definition = functions[synonyms[name] ?? name]
+  const definition = name in Object.prototype ? undefined : functions[synonyms[name] ?? name]
   if (definition === undefined) {
     if (windowNames.includes(name))
       throw new SqlError(`"${name}" is a window function: it must also appear in "group by".`, expression)
-    if (name in aggregates)
+    if (Object.hasOwn(aggregates, name))
       throw new SqlError(`"${name}" is an aggregate function and cannot be used here.`, expression)
     const names = [...Object.keys(functions), ...Object.keys(aggregates), ...windowNames, 'unnest']
     const alternative = functionAlternative(name)
@@ -347,10 +270,17 @@ function call(expression: Expression & { readonly kind: 'call' }, scope: Scope):
   const fault = definition.fault?.(args.map((arg) => (arg.kind === 'value' ? arg.value : undefined)))
   if (fault !== undefined) throw new SqlError(fault, expression)
   const values = args.map((arg) => compile(arg, scope))
+  const { observations, nowMs } = scope
+  const context = {
+    ...conversions(observations, `${name}()`, nowMs),
+    nowMs,
+    compare: comparer(`${name}()`, scope),
+    invalid: reporter(observations, `${name}() returned null for {n} invalid argument{|s}, such as {value}.`),
+  }
   return (row) =>
     definition.of(
       values.map((compute) => compute(row)),
-      scope.nowMs,
+      context,
     )
 }
 

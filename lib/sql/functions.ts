@@ -1,12 +1,20 @@
 /** Scalar functions. */
 import { TimeZone } from '../common/time-zone.ts'
-import { calculate, compareNumbers, type Numeric, rounded } from './numbers.ts'
-import { compare, numberOf, numericOf, textOf, timeOf, type Value } from './values.ts'
+import { calculate, compareNumbers, doubleOf, type Numeric, rounded } from './numbers.ts'
+import { textOf, type Value } from './values.ts'
+import type { Conversions, Report } from './warnings.ts'
+
+/** The services of one function call, which report the values that they cannot handle. */
+interface CallContext extends Conversions {
+  readonly nowMs: number
+  readonly compare: (left: Value, right: Value) => number | null
+  readonly invalid: Report
+}
 
 /** A scalar function. `args` is its minimum and maximum number of arguments. */
 export interface RowFunction {
   readonly args: readonly [number, number]
-  readonly of: (args: readonly Value[], nowMs: number) => Value
+  readonly of: (args: readonly Value[], context: CallContext) => Value
   /** Validates the constant arguments at compile time, and returns an error message. Other arguments are undefined. */
   readonly fault?: (args: readonly (Value | undefined)[]) => string | undefined
 }
@@ -26,14 +34,24 @@ function text(
 function number(change: (value: Numeric) => Numeric): RowFunction {
   return {
     args: [1, 1],
-    of: ([first = null]) => {
-      const value = numericOf(first)
+    of: ([first = null], to) => {
+      const value = to.number(first)
       return value === null ? null : change(value)
     },
   }
 }
 
-const whole = (value: Value | undefined, otherwise: number): number => Math.trunc(numberOf(value ?? null) ?? otherwise)
+/** Converts the arguments from index `from` to integers. The result is null if one of them is not a number. */
+function withIntegers(from: number, { args, of }: RowFunction): RowFunction {
+  return {
+    args,
+    of: (values, context) => {
+      const numbers = values.slice(from).map(context.number)
+      if (!numbers.every((value) => value !== null)) return null
+      return of([...values.slice(0, from), ...numbers.map((value) => Math.trunc(doubleOf(value)))], context)
+    },
+  }
+}
 
 const unitsMs: Readonly<Record<string, number>> = { millisecond: 1, second: 1000, minute: 60_000, hour: 3_600_000 }
 const unitNames = [...Object.keys(unitsMs), 'day', 'week', 'month', 'quarter', 'year']
@@ -69,6 +87,7 @@ function truncated(unit: string, time: number, zone: TimeZone): number {
   return size === undefined ? zone.fromLocal(startOf(unit, new Date(local))) : time - (((local % size) + size) % size)
 }
 
+const maxZones = 1000
 const zones = new Map<string, TimeZone | undefined>()
 
 function zoneOf(name: string): TimeZone | undefined {
@@ -79,6 +98,7 @@ function zoneOf(name: string): TimeZone | undefined {
     } catch {
       // The time zone does not exist.
     }
+    if (zones.size >= maxZones) zones.clear()
     zones.set(name, zone)
   }
   return zones.get(name)
@@ -88,60 +108,74 @@ function zoneOf(name: string): TimeZone | undefined {
 export const functions: Readonly<Record<string, RowFunction>> = {
   lower: text((value) => value.toLowerCase()),
   upper: text((value) => value.toUpperCase()),
-  trim: text((value) => value.trim()),
+  trim: text((value) => value.replace(/^\p{Zs}+|(?<!\p{Zs})\p{Zs}+$/gu, '')),
   length: {
     args: [1, 1],
     of: ([value = null]) => (value === null ? null : Array.isArray(value) ? value.length : [...textOf(value)].length),
   },
-  substr: text(
-    (value, from, size) => {
-      // As in PostgreSQL, positions before the first character count toward the length.
-      const first = whole(from, 1) - 1
-      const start = Math.max(0, first)
-      const end = size === undefined ? undefined : Math.max(start, first + whole(size, 0))
-      // Count code points, since some characters take two UTF-16 code units.
-      return /[\uD800-\uDFFF]/.test(value) ? [...value].slice(start, end).join('') : value.slice(start, end)
-    },
-    [2, 3],
+  substr: withIntegers(
+    1,
+    text(
+      (value, from, size) => {
+        // As in PostgreSQL, positions before the first character count toward the length.
+        const first = Number(from) - 1
+        const start = Math.max(0, first)
+        const end = size === undefined ? undefined : Math.max(start, first + Number(size))
+        // Count code points, since some characters take two UTF-16 code units.
+        return /[\uD800-\uDFFF]/.test(value) ? [...value].slice(start, end).join('') : value.slice(start, end)
+      },
+      [2, 3],
+    ),
   ),
   replace: text(
     (value, from, to) => (from === '' ? value : value.replaceAll(textOf(from ?? null), () => textOf(to ?? null))),
     [3, 3],
   ),
-  split_part: text(
-    (value, separator, position) => {
-      const parts = separator === '' ? [value] : value.split(textOf(separator ?? null))
-      const index = whole(position, 1)
-      return parts[index < 0 ? parts.length + index : index - 1] ?? ''
-    },
-    [3, 3],
+  split_part: withIntegers(
+    2,
+    text(
+      (value, separator, position) => {
+        const parts = separator === '' ? [value] : value.split(textOf(separator ?? null))
+        const index = Number(position)
+        return parts[index < 0 ? parts.length + index : index - 1] ?? ''
+      },
+      [3, 3],
+    ),
   ),
   starts_with: text((value, start) => value.startsWith(textOf(start ?? null)), [2, 2]),
-  contains: text((value, part) => value.includes(textOf(part ?? null)), [2, 2]),
+  contains: {
+    args: [2, 2],
+    of: ([whole = null, part = null], { compare }) => {
+      if (whole === null || part === null) return null
+      if (Array.isArray(whole)) return whole.some((element: Value) => compare(element, part) === 0)
+      return textOf(whole).includes(textOf(part))
+    },
+  },
   concat: { args: [1, many], of: (args) => args.map(textOf).join('') },
   coalesce: { args: [1, many], of: (args) => args.find((value) => value !== null) ?? null },
   nullif: {
     args: [2, 2],
-    of: ([first = null, second = null], nowMs) => (compare(first, second, nowMs) === 0 ? null : first),
+    of: ([first = null, second = null], { compare }) => (compare(first, second) === 0 ? null : first),
   },
   abs: number((value) => calculate('*', value, compareNumbers(value, 0) < 0 ? -1 : 1)),
   floor: number((value) => rounded(value, 'floor')),
   ceil: number((value) => rounded(value, 'ceil')),
-  round: {
+  round: withIntegers(1, {
     args: [1, 2],
-    of: ([first = null, digits]) => {
-      const value = numericOf(first)
-      return value === null ? null : rounded(value, 'round', whole(digits, 0))
+    of: ([first = null, digits = 0], to) => {
+      const value = to.number(first)
+      return value === null ? null : rounded(value, 'round', Number(digits))
     },
-  },
-  now: { args: [0, 0], of: (_, nowMs) => new Date(nowMs) },
+  }),
+  now: { args: [0, 0], of: (_, { nowMs }) => new Date(nowMs) },
   date_trunc: {
     args: [2, 3],
-    of: ([given = null, value = null, zoneName = 'UTC'], nowMs) => {
-      const time = timeOf(value, nowMs)
+    of: ([given = null, value = null, zoneName = 'UTC'], context) => {
+      const time = context.time(value)
+      if (time === null || given === null || zoneName === null) return null
       const [unit, zone] = [unitOf(textOf(given)), zoneOf(textOf(zoneName))]
-      return time === null || unit === undefined || zone === undefined
-        ? null
+      return unit === undefined || zone === undefined
+        ? context.invalid(unit === undefined ? given : zoneName)
         : new Date(truncated(unit, time.getTime(), zone))
     },
     fault: ([unit, , zone]) => {

@@ -1,5 +1,6 @@
 /** Produces a hint for a query that may have a misspelled field name. */
-import { type FieldUse, ownFields } from './compile.ts'
+import { ownFields } from './paths.ts'
+import type { FieldUse } from './warnings.ts'
 import { isContainer, type Value } from './values.ts'
 
 /** Lists the fields that never had a value, and the fields of the last record. Returns undefined if there are none. */

@@ -19,6 +19,11 @@ export class ExactNumber implements Decimal {
     this.#text = text
   }
 
+  /** Whether the number is the result of a calculation, and not a record's field. */
+  get isCalculated(): boolean {
+    return this.#text === undefined
+  }
+
   toString(): string {
     const { unscaled, scale } = this
     if (this.#text !== undefined || scale === 0) return this.#text ?? String(unscaled)

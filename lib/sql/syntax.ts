@@ -29,7 +29,7 @@ export class SqlError extends Error implements Span {
 export type BinaryOperator = 'or' | 'and' | '=' | '<>' | '<' | '<=' | '>' | '>=' | '+' | '-' | '*' | '/' | '%' | '||'
 
 /** Types that `::` and `cast` convert to. */
-export type CastType = 'text' | 'number' | 'int' | 'boolean' | 'time'
+export type CastType = 'text' | 'number' | 'int' | 'boolean' | 'time' | 'date'
 
 /** An expression and its position in the query. */
 export type Expression = Span &
@@ -89,13 +89,15 @@ export interface Source extends Span {
   readonly topic: string
   /** The alias, or else the topic name. */
   readonly name: string
+  /** Whether the query reads only the latest value of each key. */
+  readonly isTable: boolean
+  /** The expression of `time by`, which replaces the timestamps of the records. */
+  readonly time: Expression | undefined
 }
 
 /** A join with a second topic. */
 export interface Join {
   readonly source: Source
-  /** Whether only the latest value of each key is joined. */
-  readonly isTable: boolean
   /** Whether rows without a match are kept. */
   readonly isLeft: boolean
   readonly left: Expression
@@ -128,6 +130,50 @@ export interface Query {
   readonly limit: number | undefined
   /** Number of rows to skip. */
   readonly offset: number
-  /** Whether the query has `emit changes`. */
-  readonly follows: boolean
+  /** The expression of `partition by`, which is the key of the output records. */
+  readonly partitionBy: Expression | undefined
+  /** How long windows and joins of a continuous query wait for out-of-order records. */
+  readonly graceMs: number | undefined
+  readonly emit: 'changes' | 'final' | undefined
+  /** The positions of optional clauses, for error messages. */
+  readonly spans: Readonly<Partial<Record<Clause, Span>>>
+}
+
+/** The first word of a clause that some kinds of query do not allow. */
+export type Clause = 'distinct' | 'order' | 'limit' | 'offset' | 'emit' | 'partition'
+
+/** A persistent query. The span covers the name of its output topic. */
+export interface Statement extends Span {
+  readonly kind: 'stream' | 'table'
+  readonly topic: string
+  readonly query: Query
+}
+
+/** A function call. */
+export type Call = Expression & { readonly kind: 'call' }
+
+/** Returns all expressions in a part of the syntax tree, including nested expressions. */
+export function expressionsIn(part: unknown): readonly Expression[] {
+  if (typeof part !== 'object' || part === null) return []
+  const nested = Object.values(part).flatMap(expressionsIn)
+  return 'kind' in part ? [part as Expression, ...nested] : nested
+}
+
+/** Returns all function calls in a part of the syntax tree. */
+export function callsIn(part: unknown): readonly Call[] {
+  return expressionsIn(part).filter((expression) => expression.kind === 'call')
+}
+
+/** Returns a key that is the same for equivalent expressions, regardless of their position in the query. */
+export function meaningOf(expression: Expression): string {
+  return JSON.stringify(expression, (name, value: unknown) => (name === 'at' || name === 'end' ? undefined : value))
+}
+
+/** Returns the line and column of a span, and that line with the span underlined. */
+export function locate(text: string, { at, end }: Span): { readonly place: string; readonly excerpt: string } {
+  const lines = text.slice(0, at).split('\n')
+  const before = lines.at(-1) ?? ''
+  const [rest = ''] = text.slice(at).split(/\r?\n/)
+  const mark = before.replace(/[^\t]/g, ' ') + '^'.repeat(Math.max(1, Math.min(end - at, rest.length)))
+  return { place: `line ${lines.length}, column ${before.length + 1}`, excerpt: `${before}${rest}\n${mark}` }
 }

@@ -1,7 +1,6 @@
 /** Recognizes common SQL that Samsa does not support, so that an error can name the construct and an alternative. */
 import { SqlError, type Token } from './syntax.ts'
 
-const toDatabase = 'Pipe the output into a database instead.'
 const toUnnest = 'Write "from TOPIC, unnest(tags) as tag", and compare with tag.'
 const toPath = 'Write a path such as customer.address.city or items[0].'
 const toLike = 'Use "like", "ilike", starts_with or contains.'
@@ -12,8 +11,8 @@ const toTruncation = "Use date_trunc, as in date_trunc('hour', _time)."
  * " for a quoted name, and # for a number.
  */
 const constructs: readonly (readonly [RegExp, string])[] = [
-  [/^\( (select|with) /, 'Subqueries are not supported. Use a join, or pipe the output into a database.'],
-  [/^with \S+ (\S+ )?(as|\() /, `Common table expressions ("with") are not supported. ${toDatabase}`],
+  [/^\( (select|with) /, 'Subqueries are not supported.'],
+  [/^with \S+ (\S+ )?(as|\() /, 'Common table expressions ("with") are not supported.'],
   [/^(union|intersect|except) (all |distinct )?(\( )?select /, '"$1" is not supported. Run each query separately.'],
   [/^\) over /, `Window functions with "over" are not supported. For time windows, group by tumble, hop or session.`],
   [/^\) filter \( /, '"filter (where …)" is not supported. Write count(case when CONDITION then 1 end).'],
@@ -28,7 +27,7 @@ const constructs: readonly (readonly [RegExp, string])[] = [
   [/^is (not )?(distinct|true|false) /, '"is $2" is not supported. Use "=", together with coalesce or "is null".'],
   [/^= = /, 'The operator == is not supported. Write a single "=".'],
   [
-    /^(right outer|full outer|right|full|natural|cross) join (?!unnest )/,
+    /^(right outer|full outer|right|full|outer|natural|cross|anti|semi|asof|asof left|positional) join (?!unnest )/,
     '"$1 join" is not supported. Use "join" or "left join" with an "on" condition.',
   ],
   [/^using \( /, '"using" is not supported. Write "on a.id = b.id".'],
@@ -70,7 +69,9 @@ function unsupportedAt(tokens: readonly Token[], first: number, last: number): S
 export function explainSyntaxError(error: SqlError, tokens: readonly Token[]): SqlError {
   const index = tokens.findIndex(({ at }) => at >= error.at)
   const word = tokens[0]?.text.toLowerCase() ?? ''
-  if (index === 0 && /^(insert|update|delete|create|drop|alter|truncate|explain|describe)$/.test(word))
+  if (index === 0 && word === 'create')
+    return new SqlError('Save "create" statements in a .sql file, and start it with "samsa stream run FILE".', error)
+  if (index === 0 && /^(insert|update|delete|drop|alter|truncate|explain|describe)$/.test(word))
     return new SqlError(`"${word}" statements are not supported. Only "select" and "show tables" are.`, error)
   return unsupportedAt(tokens, index - maxDelay, index) ?? error
 }

@@ -1,20 +1,24 @@
-/** SQL values, and their conversion and comparison. */
+/** SQL values, and their conversion. */
 import { parseTime } from '../common/time-text.ts'
 import type { TypedString } from '../schema/json-output.ts'
-import { compareNumbers, doubleOf, ExactNumber, type Numeric, parseExact } from './numbers.ts'
+import { doubleOf, ExactNumber, type Numeric, parseExact } from './numbers.ts'
 
 /** A JSON value, an exact number or a time. A missing field is null, never undefined. */
 export type Value = null | boolean | Numeric | string | Date | readonly Value[] | { readonly [name: string]: Value }
 
+function nanosIn(text: string): number {
+  return Number(/:\d\d[.,]\d{3}(\d{1,6})/.exec(text)?.[1]?.padEnd(6, '0') ?? 0)
+}
+
 /** A time that keeps its text, and the digits that a Date would drop. */
-class ExactTime extends Date {
+export class ExactTime extends Date {
   /** The nanoseconds after the millisecond. */
   readonly nanos: number
   readonly #text: string
 
   constructor(ms: number, text: string) {
     super(ms)
-    this.nanos = Number(/:\d\d[.,]\d{3}(\d{1,6})/.exec(text)?.[1]?.padEnd(6, '0') ?? 0)
+    this.nanos = nanosIn(text)
     this.#text = text
   }
 
@@ -23,9 +27,25 @@ class ExactTime extends Date {
   }
 }
 
-function nanosOf(time: Value): number {
-  if (typeof time === 'string') return new ExactTime(0, time).nanos
+/** The result of `::date`: midnight UTC, whose text has no time of day. */
+export class CalendarDate extends Date {}
+
+/** Returns the nanoseconds after the millisecond. */
+export function nanosOf(time: Date): number {
   return time instanceof ExactTime ? time.nanos : 0
+}
+
+/** Creates a time from milliseconds and the nanoseconds after them. Returns null if the time is out of range. */
+export function timeAt(ms: number, nanos: number): Date | null {
+  const date = dateOf(ms)
+  if (date === null || nanos === 0) return date
+  return new ExactTime(ms, date.toISOString().replace('Z', `${String(nanos).padStart(6, '0').replace(/000$/, '')}Z`))
+}
+
+/** Returns a time, or parses text that is an ISO 8601 date or time, which is how JSON stores them. Otherwise null. */
+export function isoTimeOf(value: Value): Date | null {
+  if (typeof value !== 'string') return value instanceof Date ? value : null
+  return value[4] === '-' && value[7] === '-' ? timeOf(value, NaN) : null
 }
 
 /** Whether a value is an object or an array. */
@@ -37,12 +57,12 @@ export function isContainer(value: Value): value is readonly Value[] | { readonl
 const typePrefixes = { number: '\ud800', time: '\ud801' } as const
 
 /** Parses the JSON of a decoded record. The strings that its schema defines as numbers or times get those types. */
-export function parseDecoded(json: Buffer, typed: readonly TypedString[]): Value {
-  if (typed.length === 0) return parseJson(json.toString())
+export function parseDecoded(json: Buffer, typed: readonly TypedString[], parse = parseJson): Value {
+  if (typed.length === 0) return parse(json.toString())
   let text = ''
   let start = 0
   for (const { at, type } of typed) text += json.toString('utf8', start, (start = at + 1)) + typePrefixes[type]
-  return withTypes(parseJson(text + json.toString('utf8', start)))
+  return withTypes(parse(text + json.toString('utf8', start)))
 }
 
 function withTypes(value: Value): Value {
@@ -70,27 +90,45 @@ export function jsonText(value: Value): string {
 
 /** Parses JSON. Integers that would lose precision as numbers become strings. */
 export function parseJson(text: string): Value {
-  const exact = /\d{16}/.test(text)
-    ? text.replace(/"(?:[^"\\]|\\.)*"|(?<![\d.])-?\d{16,}(?![\d.eE])/g, (part) =>
-        part.startsWith('"') ? part : `"${part}"`,
-      )
-    : text
-  return JSON.parse(exact) as Value
+  return JSON.parse(/\d{16}/.test(text) ? quoteLongIntegers(text, '') : text) as Value
+}
+
+/** Parses JSON. Integers that would lose precision as numbers become exact numbers, unlike strings of digits. */
+export function parseTypedJson(text: string): Value {
+  if (!/\d{16}/.test(text)) return JSON.parse(text) as Value
+  return withTypes(JSON.parse(quoteLongIntegers(text, typePrefixes.number)) as Value)
+}
+
+function quoteLongIntegers(json: string, prefix: string): string {
+  return json.replace(/"(?:[^"\\]|\\.)*"|(?<![\d.])-?\d{16,}(?![\d.eE])/g, (part) =>
+    part.startsWith('"') ? part : `"${prefix}${part}"`,
+  )
+}
+
+/** Parses text as JSON, or returns the text if it is not valid JSON. */
+export function jsonOrText(text: string, parse = parseJson): Value {
+  if (!/^\s*[[{"\d\-tfn]/.test(text)) return text
+  try {
+    // This also removes a byte order mark.
+    return parse(text.trimStart())
+  } catch {
+    return text
+  }
 }
 
 /** Converts a value to a string. Null becomes the empty string. */
 export function textOf(value: Value): string {
   if (value === null) return ''
-  if (value instanceof Date) return value.toISOString()
+  if (value instanceof Date)
+    return value instanceof CalendarDate ? value.toISOString().slice(0, -14) : value.toISOString()
   return isContainer(value) ? jsonText(value) : String(value)
 }
 
-/** Returns a string that is the same for two values only if they are equal, for use as a grouping key. */
-export function keyOf(value: Value): string {
-  // A length prefix makes strings unambiguous, and is faster than quoting them.
-  if (typeof value === 'string') return `${value.length}:${value}`
-  if (value instanceof ExactNumber) return value.shortest()
-  return value instanceof Date ? `@${value.getTime()}.${nanosOf(value)}` : jsonText(value)
+/** Converts a number, or text such as `true`, `no` or `1`, to a boolean. Returns null if that is not possible. */
+export function booleanOf(value: Value): boolean | null {
+  if (typeof value === 'boolean') return value
+  if (typeof value !== 'string') return isNumeric(value) ? doubleOf(value) !== 0 : null
+  return /^(true|t|yes|y|1)$/i.test(value) ? true : /^(false|f|no|n|0)$/i.test(value) ? false : null
 }
 
 /**
@@ -116,8 +154,11 @@ export function numberOf(value: Value): number | null {
 export function timeOf(value: Value, nowMs: number): Date | null {
   if (value instanceof Date) return value
   if (typeof value !== 'string' && !isNumeric(value)) return null
-  const ms = parseTime(String(value), nowMs)
-  return ms === undefined ? null : dateOf(ms)
+  const text = String(value)
+  // Date.parse is much faster for the most common form, but would accept February 30.
+  if (/^\d{4}-\d\d-([01]\d|2[0-8])T([01]\d|2[0-3]):\d\d:\d\d(\.\d{3})?Z$/.test(text)) return dateOf(Date.parse(text))
+  const ms = parseTime(text, nowMs)
+  return ms === undefined ? null : timeAt(ms, nanosIn(text))
 }
 
 /** Converts milliseconds to a Date, or returns null if they are out of range, as with a timestamp in nanoseconds. */
@@ -129,46 +170,4 @@ export function dateOf(ms: number): Date | null {
 /** Whether a value is a double or an ExactNumber. */
 export function isNumeric(value: Value): value is Numeric {
   return typeof value === 'number' || value instanceof ExactNumber
-}
-
-/** Converts a long integer that `parseJson` turned into a string to a number. Other values are returned unchanged. */
-function exact(value: Value): Value {
-  return (
-    (typeof value === 'string' && value.length > 15 && /^-?\d+$/.test(value) ? parseExact(value) : undefined) ?? value
-  )
-}
-
-function compareText(left: string, right: string): number {
-  return left < right ? -1 : Number(left > right)
-}
-
-/**
- * Compares two values. Returns null if either is null or they are not comparable. A string is converted if the other
- * value is a number or time, because JSON data contains `"7"` as often as `7`.
- */
-export function compare(left: Value, right: Value, nowMs: number): number | null {
-  if (left === null || right === null) return null
-  if (left instanceof Date || right instanceof Date) {
-    const [a, b] = [timeOf(left, nowMs), timeOf(right, nowMs)]
-    return a === null || b === null ? null : a.getTime() - b.getTime() || nanosOf(left) - nanosOf(right)
-  }
-  if (typeof left === 'string' && typeof right === 'string') {
-    const [a, b] = [exact(left), exact(right)]
-    return isNumeric(a) && isNumeric(b) ? compareNumbers(a, b) : compareText(left, right)
-  }
-  if (isContainer(left) || isContainer(right)) return keyOf(left) === keyOf(right) ? 0 : null
-  const [a, b] = [numericOf(left), numericOf(right)]
-  return a === null || b === null ? null : compareNumbers(a, b)
-}
-
-function rankOf(value: Value): number {
-  return value === null ? 4 : isContainer(value) ? 3 : typeof value === 'string' ? 2 : Number(value instanceof Date)
-}
-
-/** The total order for `order by`: numbers, times, strings, objects and arrays, and finally null. */
-export function order(first: Value, second: Value): number {
-  const [left, right] = [exact(first), exact(second)]
-  const ranks = rankOf(left) - rankOf(right)
-  if (ranks !== 0) return ranks
-  return isContainer(left) ? compareText(keyOf(left), keyOf(right)) : (compare(left, right, 0) ?? 0)
 }

@@ -1,8 +1,9 @@
 /** Implements `unnest`, which produces one row per array element. */
-import { compile, type Compute, type Row, type Scope } from '../../sql/compile.ts'
-import type { Expression, Query } from '../../sql/syntax.ts'
-import { textOf, type Value } from '../../sql/values.ts'
-import { meaningOf } from './groups.ts'
+import { compile } from '../../sql/compile.ts'
+import type { Compute, Row, Scope } from '../../sql/rows.ts'
+import { callsIn, type Expression, meaningOf, type Query } from '../../sql/syntax.ts'
+import type { Value } from '../../sql/values.ts'
+import { type Report, reporter } from '../../sql/warnings.ts'
 
 /** Expands the `unnest` calls of a query: first the calls in `from`, then the calls in the select list. */
 export class Elements {
@@ -10,11 +11,14 @@ export class Elements {
   readonly scope: Scope
   readonly #from: readonly { readonly name: string; readonly of: Compute; readonly isLeft: boolean }[]
   readonly #columns: Compute[] = []
-  #skippedCount = 0
-  #firstSkipped: Value = null
+  readonly #skipped: Report
 
   /** Compiles the query's `unnest` calls. Throws SqlError. */
   constructor({ unnests, items, groupBy, orderBy }: Query, scope: Scope) {
+    this.#skipped = reporter(
+      scope.observations,
+      'unnest() skipped {n} {value that is not an array|values that are not arrays}, such as {value}.',
+    )
     const names = unnests.map(({ name }) => name)
     this.#from = unnests.map(({ of, name, isLeft }, index) => {
       // An `unnest` can refer to the elements of an earlier `unnest`.
@@ -22,7 +26,7 @@ export class Elements {
     })
     const inFrom = { ...scope, elements: names }
     const meanings: string[] = []
-    for (const call of [items, groupBy, orderBy].flatMap(callsIn)) {
+    for (const call of callsIn([items, groupBy, orderBy]).filter(({ name }) => name === 'unnest')) {
       if (meanings.includes(meaningOf(call))) continue
       meanings.push(meaningOf(call))
       this.#columns.push(compile(call.args[0] ?? call, inFrom))
@@ -65,30 +69,13 @@ export class Elements {
     return Object.fromEntries(this.#from.map(({ name }, index) => [name, elements[index] ?? null]))
   }
 
-  /** Warnings about values that were skipped because they are not arrays. */
-  get doubts(): readonly string[] {
-    if (this.#skippedCount === 0) return []
-    const values =
-      this.#skippedCount === 1 ? '1 value that is not an array' : `${this.#skippedCount} values that are not arrays`
-    return [`unnest() skipped ${values}, such as "${textOf(this.#firstSkipped)}".`]
-  }
-
   #arrayOf(value: Value): readonly Value[] {
     if (Array.isArray(value)) return value as readonly Value[]
-    if (value !== null && this.#skippedCount++ === 0) this.#firstSkipped = value
+    if (value !== null) this.#skipped(value)
     return []
   }
 }
 
 function withElements(row: Row, more: readonly Value[]): Row {
   return { ...row, elements: [...(row.elements ?? []), ...more] }
-}
-
-type Call = Expression & { readonly kind: 'call' }
-
-/** Returns the `unnest` calls in an expression. */
-function callsIn(part: unknown): readonly Call[] {
-  if (typeof part !== 'object' || part === null) return []
-  const { kind, name } = part as { readonly kind?: string; readonly name?: string }
-  return kind === 'call' && name === 'unnest' ? [part as Call] : Object.values(part).flatMap(callsIn)
 }

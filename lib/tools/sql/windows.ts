@@ -1,17 +1,7 @@
 /** Time windows: `tumble(1m)`, `tumble(1d, 'Europe/Copenhagen')`, `hop(10m, 1m)` and `session(30m)`. */
-import type { WindowBounds } from '../streams/core/graph.ts'
-import { windowFault, windowGrid } from '../streams/core/window-grid.ts'
-import { type Expression, SqlError } from '../../sql/syntax.ts'
-
-/** The windows of a query. */
-export interface Windows {
-  /** Returns the windows that contain this timestamp. For sessions, returns the window that it would start. */
-  of(time: number): readonly WindowBounds[]
-  /** Whether overlapping windows are merged. */
-  readonly areSessions: boolean
-}
-
-type Call = Expression & { readonly kind: 'call' }
+import type { WindowKind } from '../streams/core/graph.ts'
+import { windowFault } from '../streams/core/window-grid.ts'
+import { type Call, type Expression, SqlError } from '../../sql/syntax.ts'
 
 const weekMs = 7 * 86_400_000
 
@@ -22,14 +12,14 @@ const forms: Readonly<Record<string, string>> = {
 }
 
 /** Parses a window function call. Throws SqlError. */
-export function windowsOf(call: Call): Windows {
+export function windowsOf(call: Call): WindowKind {
   const isZone = (arg: Expression): boolean => arg.kind === 'value' && typeof arg.value === 'string'
   const zone = call.name === 'session' ? undefined : call.args.find(isZone)
   const [sizeMs = 0, second = sizeMs] = call.args.filter((arg) => arg !== zone).map(durationOf)
   const { length } = call.args.filter((arg) => arg !== zone)
   if (call.name === 'hop' ? length !== 2 : length !== 1 && (call.name === 'session' || length !== 2))
     throw new SqlError(forms[call.name] ?? '', call)
-  if (call.name === 'session') return { areSessions: true, of: (time) => [{ start: time, end: time + sizeMs }] }
+  if (call.name === 'session') return { gapMs: sizeMs }
   const everyMs = call.name === 'hop' ? second : sizeMs
   const windows = {
     sizeMs,
@@ -40,8 +30,7 @@ export function windowsOf(call: Call): Windows {
   }
   const fault = windowFault(windows)
   if (fault !== undefined) throw new SqlError(fault, zone ?? call)
-  const grid = windowGrid(windows)
-  return { areSessions: false, of: (time) => grid.at(time) }
+  return windows
 }
 
 function durationOf(expression: Expression): number {

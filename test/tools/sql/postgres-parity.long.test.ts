@@ -152,7 +152,7 @@ t.test('random queries return the same results as PostgreSQL', { skip }, async (
   for (let round = 0; round < count; round++) {
     const query = expressions.query()
     const { rows: expected } = await database.run(query)
-    const run = new QueryRun(parseQuery(query), false, Date.now())
+    const run = new QueryRun(parseQuery(query), Date.now())
     for (const order of orders)
       run.add({
         topic: 'orders',
@@ -182,7 +182,7 @@ t.test('random queries return the same results as PostgreSQL', { skip }, async (
   for (const { id, tags, scores } of posts)
     await database.run('insert into posts values ($1, $2, $3)', [id, tags, scores])
   for (const query of unnesting) {
-    const run = new QueryRun(parseQuery(query), false, Date.now())
+    const run = new QueryRun(parseQuery(query), Date.now())
     for (const value of posts) run.add({ topic: '', partition: 0, offset: 0, time: 0, key: null, headers: {}, value })
     t.strictSame([...run.take(), ...run.finish()], (await database.run(query)).rows, query)
   }

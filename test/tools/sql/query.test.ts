@@ -1,7 +1,7 @@
 /** Tests queries over in-memory records. */
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import type { SqlRecord } from '../../../lib/sql/compile.ts'
+import type { SqlRecord } from '../../../lib/sql/rows.ts'
 import { parseQuery } from '../../../lib/sql/parser.ts'
 import { QueryRun } from '../../../lib/tools/sql/query-run.ts'
 import { SqlError } from '../../../lib/sql/syntax.ts'
@@ -23,7 +23,7 @@ const orders = [
 
 /** Runs a query and returns its rows in JSON form, as the command prints them. */
 function result(query: string, records: readonly SqlRecord[] = orders, joined: readonly SqlRecord[] = []): unknown {
-  const run = new QueryRun(parseQuery(query), false, now)
+  const run = new QueryRun(parseQuery(query), now)
   for (const row of joined) run.addJoined(row)
   for (const row of records) if (!run.isDone) run.add(row)
   return JSON.parse(JSON.stringify([...run.take(), ...run.finish()]))
@@ -221,24 +221,6 @@ t.test('table, left and windowed joins return the matching rows', (t) => {
   t.end()
 })
 
-t.test('a continuous query emits windows when they close, and unwindowed groups when they change', (t) => {
-  const windows = new QueryRun(parseQuery('select tumble(1m) m, count(*) n from orders group by m'), true, now)
-  for (const order of orders) windows.add(order)
-  assertMatch(t, windows.close(now + 120_000), [{ n: 2 }, { n: 1 }])
-  windows.add(orders[0] as SqlRecord)
-  t.equal(windows.late, 1)
-  assertMatch(t, windows.close(now + 600_000), [{ n: 1 }])
-  const groups = new QueryRun(parseQuery('select customer.country c, count(*) n from orders group by 1'), true, now)
-  for (const order of orders.slice(0, 2)) groups.add(order)
-  t.strictSame(groups.take(), [
-    { c: 'DE', n: 1 },
-    { c: 'FR', n: 1 },
-  ])
-  groups.add(orders[2] as SqlRecord)
-  t.strictSame(groups.take(), [{ c: 'DE', n: 2 }])
-  t.end()
-})
-
 t.test('query errors have a helpful message and point to the offending text', (t) => {
   const mistakes: readonly (readonly [string, string, RegExp])[] = [
     ['select cuont(*) from orders', 'cuont(*)', /Did you mean "count"/],
@@ -265,7 +247,7 @@ t.test('query errors have a helpful message and point to the offending text', (t
   ]
   for (const [query, word, message] of mistakes) {
     try {
-      new QueryRun(parseQuery(query), false, now)
+      new QueryRun(parseQuery(query), now)
       t.fail(query)
     } catch (error) {
       t.type(error, SqlError, query)
@@ -293,30 +275,30 @@ t.test('integers beyond double precision are parsed as strings', (t) => {
 t.test('the examples in docs/sql.md compile', (t) => {
   const queries = [...readFileSync('docs/sql.md', 'utf8').matchAll(/^samsa sql "([^"]+)"/gm)]
   t.ok(queries.length > 5)
-  for (const [, query = ''] of queries) new QueryRun(parseQuery(query), query.includes('emit'), now)
+  for (const [, query = ''] of queries) new QueryRun(parseQuery(query), now)
   t.end()
 })
 
 t.test('unknown fields and non-numeric values produce warnings', (t) => {
-  const doubts = (query: string): readonly string[] => {
-    const run = new QueryRun(parseQuery(query), false, now)
+  const warnings = (query: string): readonly string[] => {
+    const run = new QueryRun(parseQuery(query), now)
     for (const value of [
       { id: 1, paid: '12,50' },
       { id: 2, paid: '3' },
     ])
       run.add(record(value))
     run.finish()
-    return run.doubts
+    return run.compiled.warnings
   }
-  t.strictSame(doubts('select idd from orders where id = 1'), [
+  t.strictSame(warnings('select idd from orders where id = 1'), [
     'no record has a value for "idd". The last record has the fields id, paid. String literals need single quotes.',
   ])
-  t.strictSame(doubts("select id from orders where key = '7'"), [
+  t.strictSame(warnings("select id from orders where key = '7'"), [
     'no record has a value for "key". Did you mean the built-in column _key?',
   ])
-  assertMatch(t, doubts('select id from orders where id = "Ann"'), [/"Ann".*single quotes/])
-  t.strictSame(doubts('select sum(paid) from orders'), ['sum() skipped 1 non-numeric value, such as "12,50".'])
-  t.strictSame(doubts('select none from orders where id > 5'), [], 'the field was never read')
-  t.strictSame(doubts('select _key, id from orders'), [])
+  assertMatch(t, warnings('select id from orders where id = "Ann"'), [/"Ann".*single quotes/])
+  t.strictSame(warnings('select sum(paid) from orders'), ['sum() skipped 1 non-numeric value, such as "12,50".'])
+  t.strictSame(warnings('select none from orders where id > 5'), [], 'the field was never read')
+  t.strictSame(warnings('select _key, id from orders'), [])
   t.end()
 })

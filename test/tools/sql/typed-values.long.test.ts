@@ -98,7 +98,7 @@ t.test(
         }))
         const records = decodeRecords(stored, { value: new Map([[1, { schema }]]) })
         for (const query of queriesAround(random.pick(rows))) {
-          const run = new QueryRun(parseQuery(query), false, 0)
+          const run = new QueryRun(parseQuery(query), 0)
           for (const record of records) run.add(new FetchedRecord({ topic: 't', partition: 0 }, record))
           const [actual, expected] = [[...run.take(), ...run.finish()], (await database.run(query)).rows].map(
             (result) =>

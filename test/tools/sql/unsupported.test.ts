@@ -4,7 +4,7 @@ import { parseQuery } from '../../../lib/sql/parser.ts'
 import { QueryRun } from '../../../lib/tools/sql/query-run.ts'
 import { assertMatch, assertThrows } from '../../support/assertions.ts'
 
-const compile = (query: string) => new QueryRun(parseQuery(query), false, 0)
+const compile = (query: string) => new QueryRun(parseQuery(query), 0)
 
 t.test('the error names the unsupported construct', async (t) => {
   const messages = {
@@ -34,6 +34,10 @@ t.test('the error names the unsupported construct', async (t) => {
     'select id from t full join u on a = b': /^"full join" is not supported/,
     'select id from t full outer join u on a = b': /^"full outer join" is not supported/,
     'select id from t cross join u': /^"cross join" is not supported/,
+    'select id from t anti join u on a = u.b': /^"anti join" is not supported/,
+    'select id from t semi join u on a = u.b': /^"semi join" is not supported/,
+    'select id from t outer join u on a = u.b': /^"outer join" is not supported/,
+    'select id from t asof left join u on a = u.b': /^"asof left join" is not supported/,
     'select id from t, u': /^A list of topics/,
     'select id from t join u using (id)': /^"using"/,
     'select id from t join u on a = b join v on a = c': /^Joins of more than two topics/,

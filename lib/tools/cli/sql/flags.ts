@@ -11,6 +11,8 @@ export const declareSql = (program: CliCommand) =>
       '-f, --follow',
       'keep reading new records; print windows when they close, and other aggregates whenever they change',
     )
+    .option('--duckdb', 'run the query in DuckDB, which has subqueries, window functions and any number of joins')
+    .option('--since <time>', 'with --duckdb, read only records from this time on, such as 1d; tables are read in full')
     .option(...registryOption)
     .clientOptions()
     .note('Columns: fields of JSON values, and _key, _value, _time, _topic, _partition, _offset, _headers.NAME.')
@@ -18,6 +20,7 @@ export const declareSql = (program: CliCommand) =>
       `samsa sql "select * from orders since 10m where _key = '7'"`,
       'samsa sql "select customer.country, count(*), sum(amount) from orders group by 1 order by 2 desc"',
       'samsa sql "select tumble(1m) as minute, count(*) from page-views group by minute" --follow',
+      'samsa sql --duckdb "select id from orders where amount > (select avg(amount) from orders)"',
     )
 
 export type SqlFlags = FlagsOf<typeof declareSql>

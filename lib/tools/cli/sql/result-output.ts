@@ -1,9 +1,18 @@
 /** Prints rows: as a table on a terminal, as lines of JSON elsewhere. */
 import { ByteOutput } from '../../common/byte-output.ts'
-import type { ResultRow } from '../../sql/query-run.ts'
+import type { ResultRow } from '../../sql/compiled-query.ts'
 import { isNumeric, jsonText, textOf } from '../../../sql/values.ts'
-import { cutOff, styled, terminalWidth } from '../shared/output.ts'
+import { cutOff, say, styled, terminalWidth } from '../shared/output.ts'
 import { visible } from '../../common/visible-text.ts'
+import type { TopicReader } from './topic-reader.ts'
+
+/** A checked query, which reads its topics and prints its result. */
+export type Execution = (reader: TopicReader, output: ResultOutput) => Promise<void>
+
+/** Prints a warning, which may quote a record. */
+export function sayWarning(text: string): void {
+  say(`samsa: ${visible(text)}`)
+}
 
 /** The number of rows from which the table's columns and widths are determined. */
 const firstRows = 1000
@@ -41,7 +50,7 @@ export class ResultOutput {
       const names = [...new Set(this.#waiting.flatMap((row) => Object.keys(row)))]
       this.#columns = names.map((name) => ({
         name,
-        width: Math.max(name.length, ...this.#waiting.map((row) => cells(row, name).length)),
+        width: this.#waiting.reduce((width, row) => Math.max(width, cells(row, name).length), name.length),
         isNumber: this.#waiting.every((row) => isNumeric(row[name] ?? 0)),
       }))
       const heading = this.#columns.map(({ name, width, isNumber }) => padded(name, width, isNumber)).join('  ')

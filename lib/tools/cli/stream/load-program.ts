@@ -1,11 +1,35 @@
 /** Loads a stream application from a file. */
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import type { Cluster } from '../../../client/cluster.ts'
 import type { Graph } from '../../streams/core/graph.ts'
 import { exit, Failure, readFailure, systemCode, usageFailure } from '../../common/failure.ts'
 
-/** Returns the graph of the application that the file exports. Throws Failure. */
-export async function loadProgram(file: string): Promise<Graph> {
+/** The programs of a file. A JavaScript file has one, and a SQL file has one for each statement. */
+export interface ProgramFile {
+  readonly graphs: readonly Graph[]
+  /** Prepares the cluster before the programs run. Throws Failure. */
+  readonly prepare?: (cluster: Cluster, registryUrl: string | undefined, timeoutMs: number) => Promise<void>
+  /** Adapts a message of the stream operators to the language of the file. */
+  readonly reword?: (message: string) => string
+}
+
+/** Loads all programs of a file, or the one that is named `only`. Throws Failure. */
+export async function loadPrograms(file: string, only?: string): Promise<ProgramFile> {
+  const loaded = isSqlFile(file)
+    ? await (await import('../sql/sql-file.ts')).loadSqlFile(file, only)
+    : { graphs: [await loadModule(file)] }
+  const graphs = loaded.graphs.filter(({ name }) => name === (only ?? name))
+  if (graphs.length > 0) return { ...loaded, graphs }
+  throw usageFailure(`${file} has no program "${only}".`, `It has ${loaded.graphs.map(({ name }) => name).join(', ')}.`)
+}
+
+/** Whether a file holds persistent SQL queries. */
+export function isSqlFile(file: string): boolean {
+  return /\.k?sql$/i.test(file)
+}
+
+async function loadModule(file: string): Promise<Graph> {
   let module: { readonly default?: unknown }
   try {
     module = (await import(pathToFileURL(resolve(file)).href)) as typeof module

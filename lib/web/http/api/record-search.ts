@@ -80,7 +80,7 @@ export function recordSearchRoutes(kafka: Kafka, streams: StreamDeps): Hono {
         ...silent.map(({ partition }) => [partition, null] as const),
         ...ranges.map(({ partition, to }) => [partition, to] as const),
       ]
-      const hint = progress.read > 0 && progress.found === 0 ? selector.hint : undefined
+      const hint = progress.read > 0 ? selector.hint(progress.found) : undefined
       await write(
         eventText('end', { ...progress, done: true, hint, silent, newer: positionsText(topicId, new Map(ends)) }),
       )

@@ -12,7 +12,7 @@ export class Progress {
   readonly #clock: Clock
   readonly #write: Write | undefined
   /** Returns a likely reason why no record matches. */
-  readonly #hint: () => string | undefined
+  readonly #hint: (matchCount: number) => string | undefined
   readonly #total: number
   /** The partitions that have not yet been read up to their end offset as of the start of the stream. */
   readonly #open: Map<number, Offset>
@@ -20,7 +20,12 @@ export class Progress {
   #found = 0
   #reportedAt: Millis
 
-  constructor(clock: Clock, write: Write | undefined, ranges: readonly Range[], hint: () => string | undefined) {
+  constructor(
+    clock: Clock,
+    write: Write | undefined,
+    ranges: readonly Range[],
+    hint: (matchCount: number) => string | undefined,
+  ) {
     this.#clock = clock
     this.#write = write
     this.#hint = hint
@@ -54,7 +59,7 @@ export class Progress {
 
   async #report(event: 'progress' | 'end', id: string): Promise<void> {
     this.#reportedAt = this.#clock.monotonic()
-    const hint = this.#read > 0 && this.#found === 0 ? this.#hint() : undefined
+    const hint = this.#read > 0 ? this.#hint(this.#found) : undefined
     const data = { read: this.#read, found: this.#found, total: this.#total, done: this.#open.size === 0 }
     await this.#write?.(eventText(event, hint === undefined ? data : { ...data, hint }, id))
   }

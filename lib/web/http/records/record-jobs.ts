@@ -9,7 +9,7 @@ import { SchemaError } from '../../../schema/errors.ts'
 import type { SchemaSource } from '../../../schema/references.ts'
 import { parseCached } from '../../../schema/source-cache.ts'
 import type { Schema } from '../../../schema/types.ts'
-import type { FieldUse } from '../../../sql/compile.ts'
+import type { Observations } from '../../../sql/warnings.ts'
 import { recordCondition } from '../../../sql/record-condition.ts'
 import { cutRecordJson } from './cut.ts'
 import { type PackedRecords, unpackRecords } from './packed-records.ts'
@@ -37,8 +37,8 @@ export interface SelectInput {
   readonly records: PackedRecords
   /** Undefined if the records are not decoded. */
   readonly schemas: RecordSchemas<SchemaSource> | undefined
-  /** The fields that the condition has read in the earlier records of the request. */
-  readonly fields: Map<string, FieldUse>
+  /** The observations that the condition has made in the earlier records of the request. */
+  readonly observations: Observations
   /** The maximum number of matches whose JSON is needed. */
   readonly limit: number
   /** The maximum size of a decoded key or value in the JSON of a match. */
@@ -58,7 +58,7 @@ export interface Selected {
   readonly count: number
   /** The number of records that the job has examined. The others need another job. */
   readonly read: number
-  readonly fields: Map<string, FieldUse>
+  readonly observations: Observations
   /** The likely reason why no record matches. */
   readonly hint: string | undefined
 }
@@ -88,9 +88,9 @@ function limited(part: DecodedJson | undefined, maxBytes: number): DecodedJson |
 /** The sandbox jobs for records, keyed by name. */
 export const recordJobs = {
   /** Decodes and filters records, and formats the matches as JSON. Throws SqlError. */
-  select({ selection, partition, records, schemas, fields, limit, maxDecodedBytes }: SelectInput): Selected {
+  select({ selection, partition, records, schemas, observations, limit, maxDecodedBytes }: SelectInput): Selected {
     const { topic, nowMs, search, places = ['key', 'value', 'headers'], where, cut } = selection
-    const condition = where === undefined ? undefined : recordCondition(where, topic, nowMs, fields)
+    const condition = where === undefined ? undefined : recordCondition(where, topic, nowMs, observations)
     const hasText = recordFilter(search, places)
     const loaded = schemas && { key: parsed(schemas.key), value: parsed(schemas.value) }
     const matches: Match[] = []
@@ -111,7 +111,7 @@ export const recordJobs = {
       // A few bytes can decode to megabytes. The job then ends early, which keeps it short and its result small.
       if (readBytes > jobReadBytes || resultBytes > jobResultBytes) break
     }
-    return { matches, count, read, fields, hint: condition?.hint() }
+    return { matches, count, read, observations, hint: condition?.hint() }
   },
 
   /** Encodes JSON text. Throws SchemaError and ValueError. */

@@ -12,7 +12,7 @@ import { failedLookup, schemaIdsOf } from '../../../client/schemas/schema-lookup
 import { namesSchema } from '../../../client/schemas/wire-format.ts'
 import { SandboxError } from '../../../platform/sandbox.ts'
 import type { SchemaSource } from '../../../schema/references.ts'
-import type { FieldUse } from '../../../sql/compile.ts'
+import { newObservations, problemTexts } from '../../../sql/warnings.ts'
 import type { Kafka } from '../kafka.ts'
 import { sandbox } from '../sandbox.ts'
 import { cutRecordJson } from './cut.ts'
@@ -38,12 +38,12 @@ export type SelectedSlice = Pick<Selected, 'matches' | 'count' | 'read'>
 /** Selects and formats the records of one request. */
 export class RecordSelector {
   /** The likely reason why no record has matched so far. */
-  hint: string | undefined
+  #hint: string | undefined
   readonly #kafka: Kafka
   readonly #selection: Selection
   readonly #decodes: boolean
   readonly #hasFilter: boolean
-  #fields = new Map<string, FieldUse>()
+  #observations = newObservations()
   /** The size of the results of `format`, which are all in memory at once. */
   #heldBytes = 0
 
@@ -52,6 +52,11 @@ export class RecordSelector {
     this.#selection = { ...selection, nowMs: kafka.deps.clock.now() }
     this.#decodes = selection.decode === 'true'
     this.#hasFilter = (selection.search ?? '') !== '' || selection.where !== undefined
+  }
+
+  /** Returns the failed conversions of the condition, and the likely reason if it has no matches. */
+  hint(matchCount: number): string | undefined {
+    return matchCount === 0 ? this.#hint : problemTexts(this.#observations).join(' ') || undefined
   }
 
   /** Checks the condition, so that a mistake is reported before the response starts. Rejects with SqlError. */
@@ -148,13 +153,13 @@ export class RecordSelector {
       partition,
       records: packRecords(records),
       schemas,
-      fields: this.#fields,
+      observations: this.#observations,
       limit,
       maxDecodedBytes: Math.min(maxPartBytes, maxPageBytes - this.#heldBytes),
     }
     const selected = await sandbox.run('select', input, abandoned)
-    this.#fields = selected.fields
-    this.hint = selected.hint
+    this.#observations = selected.observations
+    this.#hint = selected.hint
     return selected
   }
 }

@@ -246,9 +246,7 @@ class Reading {
     const hint =
       silent.length > 0
         ? `the leader of partition ${silent.map(({ partition }) => partition).join(', ')} did not respond`
-        : found === 0
-          ? (before ?? progress).hint
-          : undefined
+        : (before === undefined || (before.found === 0 && found > 0) ? progress : before).hint
     const after = done ? (isEnding ? '' : '; new matches appear here') : ` of up to ${count(Math.max(total, read))} …`
     const listed = Math.max(keptRecords, this.#state.records.length)
     const some = found > listed ? ` (the newest ${count(listed)} are listed)` : ''

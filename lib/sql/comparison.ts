@@ -1,0 +1,107 @@
+/** The equality and order of values, which comparisons, groups, `distinct` and joins share. */
+import { compareNumbers, ExactNumber, type Numeric, parseExact } from './numbers.ts'
+import {
+  booleanOf,
+  isContainer,
+  isNumeric,
+  isoTimeOf,
+  nanosOf,
+  numericOf,
+  timeAt,
+  timeOf,
+  type Value,
+} from './values.ts'
+
+/** Gives a string the type that JSON could not express: a time, or a long integer that `parseJson` has quoted. */
+export function typed(value: Value): Value {
+  if (typeof value !== 'string') return value
+  return (value.length > 15 && /^-?[1-9]\d+$/.test(value) ? parseExact(value) : isoTimeOf(value)) ?? value
+}
+
+/** Compares by code point, which differs from the order of JavaScript only if both strings have high code units. */
+function compareText(left: string, right: string): number {
+  if (left === right) return 0
+  const high = /[\uD800-\uFFFF]/
+  const difference = high.test(left) && high.test(right) ? Buffer.compare(Buffer.from(left), Buffer.from(right)) : 0
+  return difference || (left < right ? -1 : 1)
+}
+
+/**
+ * Compares two values. Returns null if either is null or they are not comparable. A string is converted if the other
+ * value is a number, boolean or time, because JSON data contains `"7"` as often as `7`.
+ */
+export function compare(first: Value, second: Value, nowMs: number): number | null {
+  if (first === null || second === null) return null
+  const [left, right] = [typed(first), typed(second)]
+  if (typeof first === 'string' && typeof second === 'string') {
+    const isTyped = (left instanceof Date && right instanceof Date) || (isNumeric(left) && isNumeric(right))
+    if (!isTyped) return compareText(first, second)
+  }
+  if (left instanceof Date || right instanceof Date) {
+    const [a, b] = [timeOf(left, nowMs), timeOf(right, nowMs)]
+    return a === null || b === null ? null : a.getTime() - b.getTime() || nanosOf(a) - nanosOf(b)
+  }
+  if (isContainer(left) || isContainer(right))
+    return isContainer(left) && isContainer(right) ? compareContainers(left, right) : null
+  const convert = typeof left === 'boolean' || typeof right === 'boolean' ? numberOrBoolean : numericOf
+  const [a, b] = [convert(left), convert(right)]
+  return a === null || b === null ? null : compareNumbers(a, b)
+}
+
+function numberOrBoolean(value: Value): Numeric | null {
+  return numericOf(value) ?? numericOf(booleanOf(value))
+}
+
+function compareContainers(left: Value, right: Value): number {
+  const byKey = compareText(keyOf(left), keyOf(right))
+  if (byKey === 0 || !Array.isArray(left) || !Array.isArray(right)) return byKey
+  for (let index = 0; index < Math.min(left.length, right.length); index++) {
+    const difference = order(left[index] as Value, right[index] as Value)
+    if (difference !== 0) return difference
+  }
+  return left.length - right.length || byKey
+}
+
+function rankOf(value: Value): number {
+  return value === null ? 4 : isContainer(value) ? 3 : typeof value === 'string' ? 2 : Number(value instanceof Date)
+}
+
+/** The total order for `order by`: numbers, times, strings, objects and arrays, and finally null. */
+export function order(first: Value, second: Value): number {
+  if (typeof first === 'number' && typeof second === 'number') return compareNumbers(first, second)
+  const [left, right] = [typed(first), typed(second)]
+  return rankOf(left) - rankOf(right) || (compare(left, right, 0) ?? 0)
+}
+
+/** Whether text is the shortest spelling of a number or boolean, and therefore has the same `keyOf`. */
+export function isPlainSpelling(text: string): boolean {
+  return /^(?:0|-?(?:[1-9]\d*|(?:0|[1-9]\d*)\.\d*[1-9])|true|false)$/.test(text)
+}
+
+/**
+ * Returns the canonical JSON of a value, which identifies its group. Values with the same key are equal. The converse
+ * cannot hold for other spellings of a number: "07" and "7" both equal 7, but are different texts.
+ *
+ * Persistent queries store these keys, so their format must not change.
+ */
+export function keyOf(value: Value): string {
+  if (typeof value === 'string') {
+    const time = isoTimeOf(value)
+    return time !== null ? keyOf(time) : isPlainSpelling(value) ? value : JSON.stringify(value)
+  }
+  if (typeof value === 'number') {
+    const text = String(value)
+    return text.includes('e') ? (parseExact(text)?.shortest() ?? text) : text
+  }
+  if (value === null || typeof value === 'boolean') return String(value)
+  if (value instanceof ExactNumber) return value.shortest()
+  if (value instanceof Date) return JSON.stringify(timeAt(value.getTime(), nanosOf(value)))
+  if (Array.isArray(value)) return `[${value.map(keyOf).join()}]`
+  const members = Object.entries(value).map(([name, member]) => `${JSON.stringify(name)}:${keyOf(member)}`)
+  return `{${members.sort().join()}}`
+}
+
+/** Returns a key that all spellings of a value share. A join finds its candidates by this key, and compares them. */
+export function searchKeyOf(value: Value): string {
+  return keyOf(numberOrBoolean(typed(value)) ?? value)
+}

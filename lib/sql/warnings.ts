@@ -1,0 +1,115 @@
+/** Collects what a query notices about its data: failed conversions, mixed types, and fields without values. */
+import { isPlainSpelling, typed } from './comparison.ts'
+import { booleanOf, isContainer, isNumeric, numberOf, numericOf, textOf, timeOf, type Value } from './values.ts'
+import type { Numeric } from './numbers.ts'
+
+/** Tracks whether a field was read and whether it ever had a value, in order to detect misspelled names. */
+export interface FieldUse {
+  isRead: boolean
+  hasValue: boolean
+}
+
+interface Problem {
+  count: number
+  readonly example: string
+}
+
+/** The observations of one query. Their number depends only on the query's text. */
+export interface Observations {
+  /** The fields that the query reads, keyed by name. */
+  readonly fields: Map<string, FieldUse>
+  /** The problems, keyed by their message template. */
+  readonly problems: Map<string, Problem>
+  /** Called at the 1st, 10th, 100th… occurrence of a problem, because a continuous query has no end to report at. */
+  readonly onWarning?: ((text: string) => void) | undefined
+}
+
+/** Creates empty observations. */
+export function newObservations(onWarning?: Observations['onWarning']): Observations {
+  return { fields: new Map(), problems: new Map(), onWarning }
+}
+
+/** Counts one occurrence of a problem with a value, and returns null. */
+export type Report = (value: Value) => null
+
+const maxExampleLength = 80
+
+/** Creates a report. In the template, {n} is the count, {value} an example, and {a|b} a singular and a plural. */
+export function reporter({ problems, onWarning }: Observations, template: string): Report {
+  return (value) => {
+    let problem = problems.get(template)
+    if (problem === undefined)
+      problems.set(template, (problem = { count: 0, example: textOf(value).slice(0, maxExampleLength) }))
+    if (Number.isInteger(Math.log10(++problem.count))) onWarning?.(problemText(template, problem))
+    return null
+  }
+}
+
+function problemText(template: string, { count, example }: Problem): string {
+  return template
+    .replace(/\{([a-z ]*)\|([a-z ]*)\}/g, count === 1 ? '$1' : '$2')
+    .replace('{n}', String(count))
+    .replace('{value}', () => `"${example}"`)
+}
+
+/** Returns a message for each problem. */
+export function problemTexts({ problems }: Observations): readonly string[] {
+  return Array.from(problems, ([template, problem]) => problemText(template, problem))
+}
+
+/** Conversions that report each failure. Null is converted to null. */
+export interface Conversions {
+  readonly number: (value: Value) => Numeric | null
+  readonly time: (value: Value) => Date | null
+  readonly boolean: (value: Value) => boolean | null
+}
+
+/** Creates the conversions for the operator or function that `subject` names. */
+export function conversions(observations: Observations, subject: string, nowMs: number): Conversions {
+  const checked = <T>(type: string, convert: (value: Value) => T | null): ((value: Value) => T | null) => {
+    const report = reporter(observations, `${subject} could not convert {n} value{|s} to a ${type}, such as {value}.`)
+    return (value) => (value === null ? null : (convert(value) ?? report(value)))
+  }
+  return {
+    number: checked('number', numericOf),
+    time: checked('time', (value) => timeOf(value, nowMs)),
+    boolean: checked('boolean', booleanOf),
+  }
+}
+
+function typeOf(value: Value): string {
+  return isNumeric(value) ? 'number' : value instanceof Date ? 'time' : isContainer(value) ? 'container' : typeof value
+}
+
+/** The type that matters for each use of a value, or undefined if the value is handled correctly next to any type. */
+const relevantTypes = {
+  sorted: typeOf,
+  grouped: (value: Value) =>
+    typeof value === 'string' && (isPlainSpelling(value) || (numberOf(value) ?? booleanOf(value)) === null)
+      ? undefined
+      : typeOf(value),
+  joined: (value: Value) =>
+    typeof value === 'string' && (numberOf(value) ?? booleanOf(value)) !== null ? undefined : typeOf(value),
+} as const
+
+/** Returns an identity function that reports values whose mixed types can make a result differ from `=` or `<`. */
+export function typeWatcher(
+  observations: Observations,
+  subject: string,
+  use: keyof typeof relevantTypes,
+): (value: Value) => Value {
+  const report = reporter(
+    observations,
+    `${subject} has values of different types, such as {value}. Convert them with ::number, ::text or ::time.`,
+  )
+  let first: string | undefined
+  let previous: Value = null
+  return (value) => {
+    if (value === null || value === previous) return value
+    previous = value
+    const type = relevantTypes[use](typed(value))
+    first ??= type
+    if (type !== undefined && type !== first) report(value)
+    return value
+  }
+}
