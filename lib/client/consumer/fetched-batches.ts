@@ -36,6 +36,8 @@ export interface RecordChunk {
   readonly nextOffset: Offset
   /** The partition's high watermark at the time of the fetch. */
   readonly highWatermark: Offset
+  /** The end that this reader can reach: the last stable offset with `readCommitted`, or else the high watermark. */
+  readonly endOffset: Offset
   /** Epoch of the leader that appended the records. */
   readonly leaderEpoch: LeaderEpoch
 }
@@ -58,6 +60,8 @@ export interface FetchedBatch {
   /** Records at or after this offset are also dropped. */
   readonly to: Offset
   readonly highWatermark: Offset
+  /** See `RecordChunk.endOffset`. The default is the high watermark. */
+  readonly endOffset?: Offset | undefined
   /** True for a control batch or a batch from an aborted transaction. Such a batch only advances the offset. */
   readonly skipped: boolean
 }
@@ -76,6 +80,8 @@ export interface FetchedPartition {
   readonly records: Buffer
   readonly from: Offset
   readonly highWatermark: Offset
+  /** See `FetchedBatch.endOffset`. */
+  readonly endOffset?: Offset
   readonly aborted: readonly AbortedTransaction[]
 }
 
@@ -84,7 +90,7 @@ const maxSectionBytes = 512 * 1024 * 1024
 
 /** Splits a partition's fetch response into batches. Throws ClientError `corrupt` if a CRC or length is invalid. */
 export function fetchedBatches(fetched: FetchedPartition): readonly FetchedBatch[] {
-  const { topic, topicId, partition, from, highWatermark } = fetched
+  const { topic, topicId, partition, from, highWatermark, endOffset } = fetched
   const { batches, corrupt } = splitBatches(fetched.records)
   if (corrupt) throw corruption(fetched, from, 'a batch with an impossible length')
   const waiting = [...fetched.aborted].sort((a, b) => a.firstOffset - b.firstOffset)
@@ -98,7 +104,7 @@ export function fetchedBatches(fetched: FetchedPartition): readonly FetchedBatch
     const ofAborted = isTransactional(bytes) && aborted.has(producerId(bytes))
     if (isControl(bytes) && isAbortMarker(bytes)) aborted.delete(producerId(bytes))
     const skipped = isControl(bytes) || ofAborted
-    result.push({ topic, topicId, partition, bytes, from, to: Infinity, highWatermark, skipped })
+    result.push({ topic, topicId, partition, bytes, from, to: Infinity, highWatermark, endOffset, skipped })
   }
   return result
 }
@@ -184,9 +190,10 @@ function* decodeEach(batch: FetchedBatch): Generator<ConsumedRecord, void> {
   }
 }
 
-function chunkMetadata({ topic, partition, bytes, highWatermark }: FetchedBatch): Omit<RecordChunk, 'records'> {
+function chunkMetadata(batch: FetchedBatch): Omit<RecordChunk, 'records'> {
+  const { topic, partition, bytes, highWatermark, endOffset = highWatermark } = batch
   const leaderEpoch = partitionLeaderEpoch(bytes)
-  return { topic, partition, nextOffset: nextOffset(bytes), highWatermark, leaderEpoch }
+  return { topic, partition, nextOffset: nextOffset(bytes), highWatermark, endOffset, leaderEpoch }
 }
 
 function unreadable({ topic, partition, bytes }: FetchedBatch, error: unknown): ClientError {

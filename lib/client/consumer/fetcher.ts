@@ -400,10 +400,12 @@ export class Fetcher {
     }
     position.failingSince = undefined
     position.failures = 0
-    const { highWatermark } = response
+    const { highWatermark, lastStableOffset } = response
+    const endOffset =
+      this.#options.isolation === 'readCommitted' && lastStableOffset >= 0 ? lastStableOffset : highWatermark
     const aborted = response.abortedTransactions ?? []
     const records = response.records ?? Buffer.alloc(0)
-    const batches = fetchedBatches({ topic, topicId, partition, records, from, highWatermark, aborted })
+    const batches = fetchedBatches({ topic, topicId, partition, records, from, highWatermark, endOffset, aborted })
     if (batches.length === 0) return
     for (const batch of batches) {
       this.#buffer.add(batch)
@@ -417,7 +419,7 @@ export class Fetcher {
     if (!fetched.hasSubscribers) return
     const { clientId } = this.#cluster.options
     const bytes = batches.reduce((sum, batch) => sum + batch.bytes.length, 0)
-    const event: FetchEvent = { clientId, topic, partition, bytes, lag: Math.max(0, highWatermark - position.offset) }
+    const event: FetchEvent = { clientId, topic, partition, bytes, lag: Math.max(0, endOffset - position.offset) }
     fetched.publish(event)
   }
 

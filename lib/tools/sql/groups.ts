@@ -1,6 +1,6 @@
 /** Grouping and aggregation for queries with `group by` or aggregate functions. */
 import type { WindowBounds } from '../streams/core/graph.ts'
-import { touch } from '../streams/core/windows.ts'
+import { touch } from '../streams/core/sessions.ts'
 import { type Aggregate, aggregates, distinct, percentiles } from '../../sql/aggregates.ts'
 import { type Compute, compile, type Row, type Scope, windowNames } from '../../sql/compile.ts'
 import { type Expression, SqlError } from '../../sql/syntax.ts'

@@ -12,11 +12,13 @@ export { schemaCodec, type SchemaCodec, type SchemaCodecOptions } from '../../cl
 export type { About, WindowBounds } from './core/graph.ts'
 export type { Duration } from './duration.ts'
 export {
+  type JoinWindow,
   type Program,
   program,
   type ProgramOptions,
   type Stream,
   type Table,
+  type TableOptions,
   type Window,
   type Windowed,
   type Windows,

@@ -5,6 +5,7 @@
  */
 import { topicNameProblem } from '../../common/topic-names.ts'
 import { ProgramError } from './core/failures.ts'
+import { versionsStore } from './core/row-versions.ts'
 import { stateCodec } from './core/state-format.ts'
 import { checkCallbacks } from './core/synchronous.ts'
 import type { Graph, Step, StepOf } from './core/graph.ts'
@@ -39,7 +40,12 @@ export function planOf(
   internalOf: (topic: string) => number | undefined = () => undefined,
 ): Plan {
   for (const step of graph.steps) checkCallbacks(step)
-  const drafts = new Drafts(partitionsOf)
+  const copies = tableCopies(graph.steps)
+  const copied = new Set(copies.values())
+  const drafts = new Drafts((topic) => {
+    const source = copies.get(topic)
+    return source === undefined ? partitionsOf(topic) : (internalOf(topic) ?? partitionsOf(source))
+  })
   for (const step of graph.steps) drafts.add(step)
   const parts = [...new Set(drafts.all.values())]
   const topicOf = (step: Step, kind: InternalTopic['kind']): string => internalTopic(graph.name, step.name, kind)
@@ -50,18 +56,24 @@ export function planOf(
     partitions: partitions.get(part) ?? 1,
     inputs: part.sources.map((step): Input => {
       if (step.kind === 'stream' || step.kind === 'table')
-        return { topic: step.topic, kind: step.kind, step, writers: 0 }
+        return { topic: step.topic, kind: copied.has(step.topic) ? 'table' : step.kind, step, writers: 0 }
       const writers = partitions.get(drafts.of(step)) ?? 1
       return { topic: topicOf(step, 'repartition'), kind: 'repartition', step, writers }
     }),
-    stores: part.steps.filter(hasState).map((step): Store => {
+    stores: part.steps.filter(hasState).flatMap((step): Store[] => {
       const isTable = step.kind === 'table'
       const isJoined = isTable && part.steps.some(({ kind, from }) => kind === 'join' && from[1] === step)
-      return { name: step.name, changelog: isTable ? step.topic : topicOf(step, 'changelog'), isTable, isJoined }
+      const store = { name: step.name, changelog: isTable ? step.topic : topicOf(step, 'changelog'), isTable, isJoined }
+      if (!isJoined) return [store]
+      const name = versionsStore(step.name)
+      return [store, { name, changelog: internalTopic(graph.name, name, 'changelog'), isTable: false, isJoined: false }]
     }),
   }))
   const topics = planned.flatMap(({ inputs, stores, partitions: count }): InternalTopic[] => [
     ...inputs.flatMap(({ kind, topic }) => (kind === 'repartition' ? { name: topic, kind, partitions: count } : [])),
+    ...inputs.flatMap(({ topic }) =>
+      copies.has(topic) ? { name: topic, kind: 'table' as const, partitions: count } : [],
+    ),
     ...stores.flatMap(({ isTable, changelog }) =>
       isTable ? [] : { name: changelog, kind: 'changelog' as const, partitions: count },
     ),
@@ -69,8 +81,28 @@ export function planOf(
   const changelogs = topics.flatMap(({ kind, name }) => (kind === 'changelog' ? name : []))
   checkNames(planned.flatMap(({ stores }) => stores.map((store) => store.name)))
   checkNames([...changelogs, ...planned.flatMap(({ inputs }) => inputs.map(({ topic }) => topic))])
-  const { name, errorTopic, idleAfterMs } = graph
-  return { program: name, parts: planned, topics, errorTopic, idleAfterMs }
+  const { name, errorTopic, idleAfterMs, isStrict = false } = graph
+  return { program: name, parts: planned, topics, errorTopic, idleAfterMs, isStrict, maxRecordBytes: new Map() }
+}
+
+/** Maps the internal topic of each repartitioned table to its source topic. */
+export function tableCopies(steps: readonly Step[]): ReadonlyMap<string, string> {
+  return new Map(
+    steps.flatMap((step) => (step.kind === 'table' && step.copyOf !== undefined ? [[step.topic, step.copyOf]] : [])),
+  )
+}
+
+/** Returns the topics that a program writes results, late records and dead letters to. */
+export function outputTopics({ parts, errorTopic }: Plan): readonly string[] {
+  const topics = parts.flatMap(({ graph }) =>
+    graph.map((step) => (step.kind === 'to' ? step.topic : 'lateTopic' in step ? step.lateTopic : undefined)),
+  )
+  return [...new Set([...topics, errorTopic])].filter((topic) => topic !== undefined)
+}
+
+/** Returns whether any of a program's state expires with stream time. */
+export function usesTime({ parts }: Plan): boolean {
+  return parts.some(({ graph }) => graph.some(({ kind }) => ['window', 'join', 'joinWithin', 'every'].includes(kind)))
 }
 
 function hasState({ kind }: Step): boolean {
@@ -143,13 +175,16 @@ class Drafts {
     if (a === b) return step
     const [aCount, bCount] = [a.partitions ?? b.partitions ?? 0, b.partitions ?? a.partitions ?? 0]
     const [isDownstream, isUpstream] = [this.#reads(a, b), this.#reads(b, a)]
-    if (aCount === bCount && !isDownstream && !isUpstream) {
+    // The stream's producer may use the same foreign partitioner as the producer of a repartitioned table.
+    const mayBeMisplaced =
+      right.kind === 'table' && right.copyOf !== undefined && a.sources.some(({ kind }) => kind === 'stream')
+    if (aCount === bCount && !mayBeMisplaced && !isDownstream && !isUpstream) {
       this.#join(a, b)
       return step
     }
     if (step.kind === 'join' && isDownstream)
       throw new ProgramError(`"${left.name}" cannot be joined with "${right.name}": its records come from that table.`)
-    // A table is never repartitioned. When joining two streams, repartition the upstream stream, or the stream with
+    // A table stays in place. When joining two streams, repartition the upstream stream, or the stream with
     // fewer partitions.
     const movesLeft = step.kind === 'join' || isUpstream || (!isDownstream && aCount < bCount)
     const moved = movesLeft ? left : right

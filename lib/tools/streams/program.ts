@@ -2,21 +2,24 @@
  * The public streams API. Each call adds a step to the program's graph; nothing runs until `run` or `trial` is called.
  */
 import type { Codec, Decoder, Encoder } from '../../client/api/codecs.ts'
-import type {
-  About,
-  Aggregation,
-  AggregationKind,
-  FixedWindows,
-  Graph,
-  Step,
-  StepOf,
-  WindowKind,
+import {
+  type About,
+  type Aggregation,
+  type AggregationKind,
+  defaultGraceMs,
+  type FixedWindows,
+  type Graph,
+  type Step,
+  type StepOf,
+  type WindowKind,
 } from './core/graph.ts'
 import { reminderStepMs } from './core/reminders.ts'
 import { stateCodec } from './core/state-format.ts'
 import { synchronous } from './core/synchronous.ts'
+import { defaultIdleMs } from './core/task-time.ts'
 import { windowFault } from './core/window-grid.ts'
 import { type Duration, milliseconds } from './duration.ts'
+import { internalTopic } from './plan.ts'
 import type { RunOptions } from './worker/run.ts'
 
 /** Options for `program()`. */
@@ -28,10 +31,36 @@ export interface ProgramOptions {
    */
   readonly errors?: 'stop' | { readonly topic: string }
   /**
-   * The idle timeout, `5s` by default. When no record has arrived for this long, stream time follows the wall clock, so
-   * that the last window closes. With `false`, only records advance time.
+   * The idle timeout, `5s` by default. A partition that stays quiet for this long does not hold back the others. If all
+   * input is quiet for this long, `final`, `leftJoin` and `every` emit their results as if time went on from the last
+   * record. With `false`, results wait for records in every partition that has any.
    */
   readonly idleAfter?: Duration | false
+  /**
+   * Strict mode, for input that can pause and catch up, such as another program's output. Only records trigger results,
+   * so the last window of a quiet topic stays open.
+   */
+  readonly strict?: boolean
+}
+
+/** Options for `Program.table`. They affect joins with the table. */
+export interface TableOptions {
+  /** Repartitions the table and the joined streams by key. Use it if their producers have different partitioners. */
+  readonly repartition?: boolean
+  /** How far a record may be behind stream time, and still find the row of its time. The default is `1h`. */
+  readonly history?: Duration
+  /** Whether a record that is older than the first row of its key is joined with a later row. The default is true. */
+  readonly lookAhead?: boolean
+}
+
+/** The window of a stream-stream join. */
+export interface JoinWindow {
+  /** The maximum distance between the event times of two matching records. */
+  readonly within: Duration
+  /** How long a record still waits for out-of-order matches after its window has ended. The default is `10s`. */
+  readonly grace?: Duration
+  /** A topic for the late records of both streams. */
+  readonly late?: string
 }
 
 /**
@@ -68,12 +97,13 @@ export class Program {
   /** The program's topology, which `samsa stream` and `trial` execute. */
   readonly graph: Graph & { readonly steps: Step[] }
 
-  constructor(name: string, { errors = 'stop', idleAfter = '5s' }: ProgramOptions) {
+  constructor(name: string, { errors = 'stop', idleAfter = `${defaultIdleMs}ms`, strict = false }: ProgramOptions) {
     this.graph = {
       name,
       steps: [],
       errorTopic: errors === 'stop' ? undefined : errors.topic,
       idleAfterMs: idleAfter === false ? undefined : milliseconds(idleAfter),
+      isStrict: strict,
     }
   }
 
@@ -108,9 +138,30 @@ export class Program {
   }
 
   /** Reads a compacted topic as a table that holds the latest value of each key. */
-  table<V>(topic: string, value: Decoder<V>): Table<V> {
-    return new Table(this.graph.steps, { kind: 'table', name: topic, from: [], topic, value })
+  table<V>(topic: string, value: Decoder<V>, { repartition = false, history, lookAhead }: TableOptions = {}): Table<V> {
+    const { name, steps } = this.graph
+    const options = { historyMs: history && milliseconds(history, 0), looksAhead: lookAhead }
+    const table: Step = { kind: 'table', name: topic, from: [], topic, value, ...options }
+    if (!repartition) return new Table(steps, table)
+    const copy = internalTopic(name, topic, 'table')
+    // Rows are copied as bytes. Only `trial` encodes them.
+    const raw: Codec<unknown> = { decode: (bytes) => bytes, encode: (row) => (value as Codec<unknown>).encode(row) }
+    const rows: Step = {
+      kind: 'stream',
+      name: topic,
+      from: [],
+      topic,
+      value: raw,
+      time: undefined,
+      keepsTombstones: true,
+    }
+    new Stream<Buffer>(steps, rows).to(copy, { encode: (bytes) => bytes })
+    return new Table(steps, { ...table, topic: copy, copyOf: topic })
   }
+}
+
+function graceMsOf(grace: Duration | undefined): number {
+  return grace === undefined ? defaultGraceMs : milliseconds(grace, 0)
 }
 
 type Timing = (value: unknown) => Date | number | string
@@ -197,7 +248,7 @@ export class Stream<V> extends Flow<V> {
    */
   join<T, W>(
     other: Stream<T>,
-    within: Duration,
+    within: Duration | JoinWindow,
     merge: (value: V, other: T) => W,
     name?: string,
   ): UnlessPromise<W, Stream<W>>
@@ -207,10 +258,10 @@ export class Stream<V> extends Flow<V> {
 
   /** Joins each record with the table row for its key, or with undefined if there is no such row. */
   leftJoin<T, W>(table: Table<T>, merge: (value: V, row: T | undefined) => W): UnlessPromise<W, Stream<W>>
-  /** Joins two streams like `join`, and also emits each unmatched record of this stream once no match can arrive. */
+  /** Joins two streams like `join`, and also emits each unmatched record of this stream when its window closes. */
   leftJoin<T, W>(
     other: Stream<T>,
-    within: Duration,
+    within: Duration | JoinWindow,
     merge: (value: V, other: T | undefined) => W,
     name?: string,
   ): UnlessPromise<W, Stream<W>>
@@ -227,7 +278,12 @@ export class Stream<V> extends Flow<V> {
       const [merge] = rest as [(value: unknown, row: unknown) => W]
       return new Stream(this.steps, { from, name, kind: 'join', isLeft, merge: synchronous(operator, merge) })
     }
-    const [within, merge, given] = rest as [Duration, (value: unknown, other: unknown) => W, string | undefined]
+    const [window, merge, given] = rest as [
+      Duration | JoinWindow,
+      (value: unknown, other: unknown) => W,
+      string | undefined,
+    ]
+    const { within, grace, late }: JoinWindow = typeof window === 'object' ? window : { within: window }
     const withinMs = milliseconds(within)
     const joined = given ?? `${from.map((input) => input.name).join('-')}-join`
     return new Stream(this.steps, {
@@ -236,15 +292,17 @@ export class Stream<V> extends Flow<V> {
       kind: 'joinWithin',
       isLeft,
       withinMs,
+      graceMs: graceMsOf(grace),
+      lateTopic: late,
       merge: synchronous(operator, merge),
     })
   }
 
   /** Groups the records of each key into time windows. */
   window(window: Window): Windowed<V> {
-    const { grace = '10s', late } = window
+    const { grace, late } = window
     const windows: WindowKind = window.gap === undefined ? fixedWindows(window) : { gapMs: milliseconds(window.gap) }
-    const graceMs = milliseconds(grace)
+    const graceMs = graceMsOf(grace)
     return new Windowed(this.steps, this.after(), { kind: 'window', windows, graceMs, lateTopic: late })
   }
 

@@ -11,10 +11,12 @@ import { ReversibleState } from './core/reversible-state.ts'
 import { RowsAhead } from './core/rows-ahead.ts'
 import { bufferOf } from './core/state-format.ts'
 import { SubtopologyTask } from './core/task.ts'
+import { defaultIdleMs } from './core/task-time.ts'
 import { toEventTime } from './core/time.ts'
 import type { InputRecord, OutputRecord, Subtopology, Plan, Task, TaskPosition } from './core/types.ts'
+import { warningText } from './core/warnings.ts'
 import { type Duration, milliseconds } from './duration.ts'
-import { planOf } from './plan.ts'
+import { planOf, tableCopies, usesTime } from './plan.ts'
 import type { Program } from './program.ts'
 
 /** Options for `trial()`. */
@@ -66,6 +68,11 @@ export class Trial {
   readonly #partitions: (topic: string) => number
   readonly #topics = new Map<string, InputRecord[][]>()
   readonly #tasks: RunningTask[]
+  /** The simulated time at which each partition last received a record. */
+  readonly #receivedAt = new Map<readonly InputRecord[], number>()
+  readonly #warnings: string[] = []
+  /** The quiet time of partitions that must not hold back a `read`. It is longer than any simulated time. */
+  #longQuietMs = 2 ** 48
   #clock: number
   #late = 0
   #unmatched = 0
@@ -79,7 +86,11 @@ export class Trial {
     const internal = new Map(this.#plan.topics.map((topic) => [topic.name, topic.partitions]))
     this.#partitions = (topic) => internal.get(topic) ?? countOf(topic)
     this.#clock = toEventTime(new Date(start), 'The option "start"')
-    this.#tasks = this.#plan.parts.flatMap((part) =>
+    // As in a worker, the rows of repartitioned tables are copied before records are joined with them.
+    const copied = new Set(tableCopies(program.graph.steps).values())
+    const rank = ({ inputs }: Subtopology): number => (inputs.some(({ topic }) => copied.has(topic)) ? 0 : 1)
+    const parts = [...this.#plan.parts].sort((a, b) => rank(a) - rank(b))
+    this.#tasks = parts.flatMap((part) =>
       Array.from({ length: part.partitions }, (_, partition) => new RunningTask(this.#plan, part, partition)),
     )
   }
@@ -97,6 +108,11 @@ export class Trial {
   /** Number of records that could not be processed. */
   get failed(): number {
     return this.#failed
+  }
+
+  /** The warnings about dropped records that `samsa stream run` would print. */
+  get warnings(): readonly string[] {
+    return this.#warnings
   }
 
   /** Sends a record to one of the program's input topics. For a table, a null value deletes the row. */
@@ -125,6 +141,8 @@ export class Trial {
   /** Processes all pending input, then returns all records of a topic, ordered by partition and offset. */
   read<V = AnyFields>(topic: string): TrialRecord<V>[] {
     this.#settle()
+    if (this.#plan.parts.some(({ inputs }) => inputs.length > 1 || inputs[0]?.kind === 'repartition'))
+      this.#reportQuiet(() => undefined)
     const output = this.#program.graph.steps.find((step) => step.kind === 'to' && step.topic === topic)
     const codec = output?.kind === 'to' && 'decode' in output.value ? (output.value as Codec<unknown>) : plain
     return (this.#topics.get(topic) ?? []).flatMap((records, partition) =>
@@ -141,11 +159,34 @@ export class Trial {
   /** Advances the simulated clock without sending records, so that windows close. */
   advance(duration: Duration): void {
     this.#settle()
-    // Event times that the program extracts from values advance the simulated clock, just as record timestamps do.
-    this.#clock = Math.max(this.#clock, ...this.#tasks.map(({ task }) => task.time)) + milliseconds(duration)
-    const { idleAfterMs } = this.#plan
-    if (idleAfterMs !== undefined) for (const { task } of this.#tasks) task.advance(this.#clock - idleAfterMs)
-    this.#settle()
+    this.#clock = this.#now + milliseconds(duration)
+    this.#reportQuiet((quietMs) => Math.max(0, quietMs))
+  }
+
+  /** Event times that the program extracts from values advance the simulated clock, just as record timestamps do. */
+  get #now(): number {
+    return Math.max(this.#clock, ...this.#tasks.map(({ task }) => task.highestTime))
+  }
+
+  /**
+   * Tells the tasks which partitions are quiet, once per idle timeout, until that can have reached every sub-topology.
+   * Empty partitions, and quiet ones in strict mode, are always reported. `report` decides about the others.
+   */
+  #reportQuiet(report: (quietMs: number) => number | undefined): void {
+    if (!usesTime(this.#plan)) return
+    const { idleAfterMs = defaultIdleMs, isStrict, parts } = this.#plan
+    const now = this.#now
+    for (let remaining = parts.length; remaining >= 0; remaining--) {
+      this.#longQuietMs += idleAfterMs
+      for (const { task, partition } of this.#tasks)
+        task.quiet((topic) => {
+          const receivedAt = this.#receivedAt.get(this.#partition(topic)[partition] ?? [])
+          if (receivedAt === undefined || task.highestTime === -Infinity) return this.#longQuietMs
+          if (isStrict) return now - receivedAt >= idleAfterMs ? this.#longQuietMs : undefined
+          return report(now - Math.max(receivedAt, task.highestTime) - remaining * idleAfterMs)
+        })
+      this.#settle()
+    }
   }
 
   /**
@@ -163,7 +204,8 @@ export class Trial {
       isMoving = false
       for (const task of this.#tasks) {
         this.#feed(task)
-        const { records, late, unmatched, failed } = task.commit()
+        const { records, late, unmatched, failed, warnings } = task.commit()
+        this.#warnings.push(...warnings.map(warningText))
         for (const record of records) this.#append(record)
         this.#late += late
         this.#unmatched += unmatched
@@ -197,6 +239,7 @@ export class Trial {
     const chosen = partition ?? (bytes === null ? total : partitionForKey(bytes, partitions.length)) % partitions.length
     const records = partitions[chosen]
     if (records === undefined) throw new Error(`Topic "${topic}" has no partition ${chosen}.`)
+    this.#receivedAt.set(records, this.#clock)
     records.push({
       offset: records.length,
       timestamp,
@@ -235,7 +278,7 @@ class RunningTask {
       const ahead = new RowsAhead(this.#state, table)
       for (const { offset, key, value } of records.slice(from)) if (key !== null) ahead.add(offset, keyText(key), value)
     }
-    const end = { nextOffset: records.length, highWatermark: records.length }
+    const end = { nextOffset: records.length, endOffset: records.length }
     this.task.add({ topic, records: records.slice(from), count: records.length, ...end })
     this.#added.set(topic, records.length)
   }

@@ -28,9 +28,10 @@ t.test(
         .to('out', json())
       const run = trial(streams)
       const table = new Map<string, number>()
+      const hadRow = new Set<string>()
       const expected: [number, number][] = []
       /**
-       * Records whose key had no table row when they were sent. Their result is determined when the program processes
+       * Records whose key had never had a row when they were sent. Their result is determined when the program processes
        * them.
        */
       let without: { readonly key: string; readonly result: [number, number] }[] = []
@@ -45,13 +46,14 @@ t.test(
           run.send('in', value, { key, at })
           const result: [number, number] = [value, table.get(key) ?? 0]
           expected.push(result)
-          if (!table.has(key)) without.push({ key, result })
+          if (!hadRow.has(key)) without.push({ key, result })
         } else if (random.below(4) === 0) {
           run.send('rows', null, { key, at })
           table.delete(key)
         } else {
           run.send('rows', value, { key, at })
           table.set(key, value)
+          hadRow.add(key)
         }
         if (random.below(10) === 0) run.crash()
         if (random.below(10) === 0) read()
@@ -100,7 +102,8 @@ t.test('every() emits at the same times regardless of how far other partitions h
       reminder.row = row
       run.send('in', { key: `k${key}`, row }, { at, partition })
       if (random.below(10) === 0) run.crash()
-      if (random.below(10) === 0) run.read('out')
+      // An empty partition does not hold back stream time, so each partition gets a record first.
+      if (random.below(10) === 0 && count >= 2) run.read('out')
     }
     run.advance('1h')
     const end = Math.max(...clocks) + 60 * minute - 5000
@@ -115,9 +118,9 @@ const core = 'lib/tools/streams/core'
 
 const bugs: Readonly<Record<string, Edit>> = {
   'a task that reads a repartition topic uses the highest upstream time instead of the lowest': {
-    file: `${core}/time.ts`,
-    find: 'if (time < lowest) lowest = time',
-    replace: 'if (lowest === Infinity || time > lowest) lowest = time',
+    file: `${core}/task-time.ts`,
+    find: 'if (other.time < lowest)',
+    replace: 'if (other.time > lowest)',
   },
   'repartitioned records get a shifted time': {
     file: `${core}/input-queue.ts`,
@@ -130,44 +133,49 @@ const bugs: Readonly<Record<string, Edit>> = {
     replace: 'seen > time + 1e12 ?',
   },
   'stream time is lost in a crash': {
-    file: `${core}/time.ts`,
-    find: "if (text === '') return",
-    replace: 'if (text !== undefined) return',
+    file: `${core}/task-time.ts`,
+    find: "if (text === '') continue",
+    replace: 'if (text !== undefined) continue',
   },
   'closed windows stay in the state': {
     file: `${core}/windows.ts`,
-    find: 'state.delete(name, bucket, key)\n        const about',
-    replace: 'const about',
+    find: 'state.delete(name, entry.bucket, entry.key)',
+    replace: '',
   },
   'final results do not hold back later windows': {
-    file: `${core}/windows.ts`,
-    find: "return 'gapMs' in windows ? graceMs + sessionStepMs : graceMs",
-    replace: 'return 0 * graceMs',
+    file: `${core}/delays.ts`,
+    find: 'from.graceMs + sessionStepMs : from.graceMs',
+    replace: '0 : 0',
   },
   'joins do not hold back later windows': {
-    file: `${core}/joins.ts`,
-    find: 'return 2 * withinMs + joinGraceMs',
-    replace: 'return 0 * withinMs',
+    file: `${core}/task.ts`,
+    find: '+ ownDelay(step)',
+    replace: "+ (step.kind === 'final' ? ownDelay(step) : 0)",
   },
   'sessions that a record connects are not merged': {
-    file: `${core}/windows.ts`,
-    find: 'stored.filter((session) => touch(session, window))',
-    replace: 'stored.filter((session) => touch(session, window)).slice(0, 1)',
+    file: `${core}/sessions.ts`,
+    find: 'isEmitted !== true)',
+    replace: 'isEmitted !== true).slice(0, 1)',
   },
   'an extended session is closed at its old end': {
-    file: `${core}/windows.ts`,
-    find: 'stored.filter((session) => closesAt(session) > closedTo)',
-    replace: 'stored.slice(0, 0)',
+    file: `${core}/sessions.ts`,
+    find: 'this.#closesAt(session) > time',
+    replace: 'session.end < 0',
   },
   'a join ignores the preceding time bucket': {
     file: `${core}/joins.ts`,
-    find: 'let bucket = bucketAt(time - withinMs)',
-    replace: 'let bucket = bucketAt(time)',
+    find: 'buffer.bucketAt(from)',
+    replace: 'buffer.bucketAt(from) + 1',
   },
   'a left join emits records as unmatched that were matched later': {
     file: `${core}/joins.ts`,
     find: 'other.isMatched = true',
     replace: 'other.isMatched ||= false',
+  },
+  'a left join emits an unmatched record again after a crash': {
+    file: `${core}/unmatched-records.ts`,
+    find: 'this.#time.closedTo = limit',
+    replace: 'void limit',
   },
   'the committed offset is one too low': {
     file: `${core}/input-queue.ts`,

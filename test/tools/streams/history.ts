@@ -117,10 +117,19 @@ function inWindows({ stream, items }: Both, size: number, every: number, grace: 
   }
 }
 
+/**
+ * Removes the records that are further out of order than the grace period. A session or join accepts such a record if
+ * its partner has arrived, which depends on the speed of the partitions. The comparison with Kafka Streams covers them.
+ */
+function withinGrace({ stream, items }: Both, grace: number): Both {
+  const excluded = new Set(items.flatMap(({ time, seen }) => (time + grace < seen ? time : [])))
+  const keep = ({ time }: { readonly time: number }): boolean => !excluded.has(time)
+  return { stream: stream.filter((_, about) => keep(about)), items: items.filter(keep) }
+}
+
 function inSessions({ stream, items }: Both, gap: number, grace: number, name: string): Ending {
-  const accepted = items.filter(({ time, seen }) => time + grace >= seen)
   const results: { readonly key: string; readonly start: number; end: number; value: number }[] = []
-  for (const { key, value, time } of [...accepted].sort((a, b) => a.time - b.time)) {
+  for (const { key, value, time } of [...items].sort((a, b) => a.time - b.time)) {
     const last = results.findLast((result) => result.key === key)
     if (last !== undefined && time <= last.end) {
       last.end = time + gap
@@ -131,7 +140,7 @@ function inSessions({ stream, items }: Both, gap: number, grace: number, name: s
   const final = sessions.aggregate(() => 0, add, add, name).final()
   return {
     results: results.map(({ key, start, value }) => ({ key, start, value })),
-    late: items.length - accepted.length,
+    late: 0,
     both: { stream: final, items: results.map(({ key, value, end }) => passedOn(key, value, end - 1)) },
   }
 }
@@ -140,11 +149,10 @@ function joined({ stream, items }: Both, within: number, isLeft: boolean, name: 
   const isOdd = (value: number): boolean => value % 2 === 1
   const merge = (left: number, right: number | undefined): number => left * 1000 + (right ?? 0)
   const [left, right] = [stream.filter(isOdd), stream.filter((value) => !isOdd(value))]
-  const accepted = items.filter(({ time, seen }) => time + 10 * second >= seen)
-  const pairs = accepted
+  const pairs = items
     .filter(({ value }) => isOdd(value))
     .flatMap((odd) => {
-      const matches = accepted.filter(
+      const matches = items.filter(
         ({ key, value, time }) => !isOdd(value) && key === odd.key && Math.abs(time - odd.time) <= within,
       )
       if (matches.length === 0 && isLeft) return passedOn(odd.key, merge(odd.value, undefined), odd.time)
@@ -153,7 +161,7 @@ function joined({ stream, items }: Both, within: number, isLeft: boolean, name: 
   const result = isLeft
     ? left.leftJoin(right, `${within}ms`, merge, name)
     : left.join(right, `${within}ms`, merge, name)
-  return { results: pairs, late: items.length - accepted.length, both: { stream: result, items: pairs } }
+  return { results: pairs, late: 0, both: { stream: result, items: pairs } }
 }
 
 function counted({ stream, items }: Both): Ending {
@@ -175,9 +183,9 @@ function ending(random: Seeded, both: Both): Ending {
         return inWindows(from, every * random.pick([1, 1, 3]), every, grace, name)
       }
       case 1:
-        return inSessions(from, random.pick([20, 45]) * second, grace, name)
+        return inSessions(withinGrace(from, grace), random.pick([20, 45]) * second, grace, name)
       default:
-        return joined(from, random.pick([10, 30]) * second, random.below(2) === 0, name)
+        return joined(withinGrace(from, 10 * second), random.pick([10, 30]) * second, random.below(2) === 0, name)
     }
   }
   if (random.below(6) === 0) return counted(both)

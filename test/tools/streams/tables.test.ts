@@ -99,13 +99,14 @@ t.test('applies a table update before joining a stream record that was written a
     partition: 0,
     inputs,
     now: 0,
+    wallClock: 0,
     startedWith: '{}',
     task: new SubtopologyTask(plan, part, 0, state, []),
     state: state as unknown as TaskState,
   })
   const batch = (topic: string, value: string, timestamp: number): RecordStream => {
     const record = { offset: 0, key: Buffer.from('a'), value: Buffer.from(value), headers: [], timestamp }
-    return { topic, partition: 0, records: [record], count: 1, nextOffset: 1, highWatermark: 1 }
+    return { topic, partition: 0, records: [record], count: 1, nextOffset: 1, highWatermark: 1, endOffset: 1 }
   }
   const add = (to: RunningTask, next: RecordStream): void => {
     to.add(next, 0)

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { type Acl, type AclOperation, type AclResourceType, clusterName } from '../../../common/acls.ts'
 import { usageFailure } from '../../common/failure.ts'
-import { planOf } from '../../streams/plan.ts'
+import { outputTopics, planOf } from '../../streams/plan.ts'
 import type { ConnectorFile } from '../../connect/config.ts'
 import { readConnectorFile } from '../connect/config-files.ts'
 import { say } from '../shared/output.ts'
@@ -53,12 +53,11 @@ const requiredRules = {
       return streamRules(name)
     }
     const graph = await loadProgram(name)
-    const { parts } = planOf(graph, () => 1)
-    const inputs = parts.flatMap((part) =>
+    const plan = planOf(graph, () => 1)
+    const inputs = plan.parts.flatMap((part) =>
       part.inputs.flatMap(({ kind, topic }) => (kind === 'repartition' ? [] : topic)),
     )
-    const outputs = parts.flatMap((part) => part.graph.flatMap((step) => (step.kind === 'to' ? step.topic : [])))
-    return [...streamRules(graph.name), ...inputs.flatMap(reads), ...outputs.flatMap(writes)]
+    return [...streamRules(graph.name), ...inputs.flatMap(reads), ...outputTopics(plan).flatMap(writes)]
   },
 
   async connect(name: string, on: readonly string[]): Promise<readonly Rule[]> {

@@ -1,6 +1,6 @@
 /** Registers `samsa stream` and its subcommands. */
 import type { CliCommand } from '../shared/base-command.ts'
-import { declareStreamRun, declareStreamDescribe, declareStreamReset } from './flags.ts'
+import { declareStreamRun, declareStreamDescribe, declareStreamReset, declareStreamSkip } from './flags.ts'
 
 export function addStream(program: CliCommand): void {
   const stream = program.command('stream').description('run, inspect and reset stream applications')
@@ -23,5 +23,6 @@ export function addStream(program: CliCommand): void {
     .clientOptions()
     .examples('samsa stream state fraud', 'samsa stream state fraud card-17 --json')
     .handler(async () => (await import('./state.ts')).streamState)
+  declareStreamSkip(stream).handler(async () => (await import('./skip.ts')).streamSkip)
   declareStreamReset(stream).handler(async () => (await import('./reset.ts')).streamReset)
 }

@@ -38,8 +38,11 @@ export async function streamDescribe(file: string, flags: StreamDescribeFlags): 
 }
 
 /** Describes an operator. Returns undefined for sources and sinks, which are listed as topics. */
-function stepText({ kind, name }: Step): string | undefined {
+function stepText(step: Step): string | undefined {
+  const { kind, name } = step
   switch (kind) {
+    case 'process':
+      return step.label
     case 'stream':
     case 'table':
     case 'to':

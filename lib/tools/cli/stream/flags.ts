@@ -42,3 +42,16 @@ export const declareStreamReset = (stream: CliCommand) =>
     .examples('samsa stream reset fraud.js', 'samsa stream reset fraud.js --to latest --execute')
 
 export type StreamResetFlags = FlagsOf<typeof declareStreamReset>
+
+export const declareStreamSkip = (stream: CliCommand) =>
+  stream
+    .command('skip')
+    .description('make a stopped application skip one record when it runs again')
+    .argument('<name>', 'name of the application')
+    .requiredOption('--topic <name>', 'topic of the record')
+    .requiredOption('--partition <number>', 'partition of the record', integer(0))
+    .requiredOption('--offset <offset>', 'offset of the record', integer(0, Number.MAX_SAFE_INTEGER))
+    .clientOptions()
+    .examples('samsa stream skip fraud --topic payments --partition 0 --offset 900')
+
+export type StreamSkipFlags = FlagsOf<typeof declareStreamSkip>

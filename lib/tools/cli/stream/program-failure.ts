@@ -1,4 +1,5 @@
 /** Converts the fatal errors of a stream application to failures with advice. */
+import { shellWord } from '../../../client/explain/finding.ts'
 import { ProgramError, RecordError } from '../../streams/core/failures.ts'
 import { exit, Failure } from '../../common/failure.ts'
 
@@ -10,10 +11,10 @@ export function programFailure(error: unknown, name: string): unknown {
 
 function recordFailure(error: RecordError, name: string): Failure {
   const { message, topic, partition, offset, cause } = error
-  const skip = `samsa group reset ${name} --topic ${topic}:${partition} --to-offset ${offset + 1} --execute`
+  const skip = `samsa stream skip ${shellWord(name)} --topic ${topic} --partition ${partition} --offset ${offset}`
   const advice = [
     "To continue after such errors, send failed records to a dead-letter topic: program(name, { errors: { topic: 'NAME' } }).",
-    ...(offset < 0 ? [] : [`To skip the record, wait 10 s after the application has exited, and run:\n  ${skip}`]),
+    ...(offset < 0 ? [] : [`To skip only this record, run this command, and start the application again:\n  ${skip}`]),
   ]
   const detail = cause instanceof Error ? cause.stack : undefined
   return new Failure(exit.failed, message, { advice: advice.join('\n'), detail, cause })

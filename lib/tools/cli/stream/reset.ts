@@ -3,20 +3,20 @@ import type { StreamResetFlags } from './flags.ts'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { commitOffsets } from '../../../client/admin/group-offsets.ts'
-import { deleteGroups, describeGroup } from '../../../client/admin/groups.ts'
+import { deleteGroups } from '../../../client/admin/groups.ts'
 import { latestTimestamp, listOffsets } from '../../../client/admin/offsets.ts'
 import { deleteTopics } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import { ResponseError } from '../../../client/errors.ts'
 import { GroupCoordinator } from '../../../client/group-coordinator.ts'
 import type { Plan } from '../../streams/core/types.ts'
 import { planIn } from '../../streams/worker/run-tasks.ts'
 import { rejectDryRunWithExecute } from '../shared/dry-run.ts'
 import { withCluster } from '../shared/with-cluster.ts'
-import { exit, Failure } from '../../common/failure.ts'
+import { exit } from '../../common/failure.ts'
 import { print, printJson, say } from '../shared/output.ts'
 import { loadProgram } from './load-program.ts'
 import { programFailure } from './program-failure.ts'
+import { untilStopped } from './until-stopped.ts'
 
 /** Shows what would be deleted, and with `--execute` deletes it. */
 export async function streamReset(file: string, flags: StreamResetFlags): Promise<number> {
@@ -51,32 +51,13 @@ export async function streamReset(file: string, flags: StreamResetFlags): Promis
   })
 }
 
-/** Waits until the group is empty. A process that has exited remains a member for another 10 s. */
-async function untilStopped(cluster: Cluster, group: string, timeoutMs: number): Promise<void> {
-  const giveUpAt = performance.now() + timeoutMs
-  for (let isFirst = true; ; isFirst = false) {
-    const members = await describeGroup(cluster, group, timeoutMs).then(
-      (description) => description.members.length,
-      (error: unknown) => {
-        if (error instanceof ResponseError && error.error === 'GROUP_ID_NOT_FOUND') return 0
-        throw error
-      },
-    )
-    if (members === 0) return
-    if (performance.now() > giveUpAt)
-      throw new Failure(exit.conflict, `"${group}" is running.`, { advice: 'Stop it first.' })
-    if (isFirst) say(`Waiting until "${group}" has stopped.`)
-    await cluster.delay(500)
-  }
-}
-
 async function commitEnds(cluster: Cluster, plan: Plan, timeoutMs: number): Promise<void> {
   const inputs = plan.parts.flatMap((part) => part.inputs.filter(({ kind }) => kind === 'stream'))
   const infos = await Promise.all(inputs.map(({ topic }) => cluster.topic(topic)))
   const queries = infos.flatMap(({ name, partitions }) =>
     partitions.map(({ partition }) => ({ topic: name, partition, timestamp: latestTimestamp })),
   )
-  const ends = await listOffsets(cluster, queries, timeoutMs)
+  const ends = await listOffsets(cluster, queries, timeoutMs, 'readCommitted')
   for (const { error } of await commitOffsets(new GroupCoordinator(cluster, plan.program), ends, timeoutMs))
     if (error !== undefined) throw error
 }

@@ -23,7 +23,7 @@ export async function streamStatus(name: string, flags: ClientFlags): Promise<nu
     const committed = await fetchNotes(cluster, name, timeoutMs)
     const bounds = await partitionBounds(cluster, committed, timeoutMs, 'readCommitted')
     const partitions = committed.map((notes, index) => {
-      const times = notes.metadata.split(' ').map(timeOf)
+      const times = notes.metadata.split(' ').map(timeOf).filter(Number.isFinite)
       const lag = Math.max(0, (bounds[index]?.end ?? notes.offset) - notes.offset)
       return { ...notes, lag, time: Math.min(...times) }
     })

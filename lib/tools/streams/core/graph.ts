@@ -47,6 +47,9 @@ export interface FixedWindows {
 /** Fixed-size windows, or session windows, which end after a gap of inactivity. */
 export type WindowKind = FixedWindows | { readonly gapMs: number }
 
+/** The default grace period of windows and joins. */
+export const defaultGraceMs = 10_000
+
 /** A node of the graph. `from` lists the upstream steps that it receives records from. */
 export type Step = {
   /**
@@ -54,14 +57,39 @@ export type Step = {
    */
   readonly name: string
   readonly from: readonly Step[]
+  /** Identifies the meaning of a generated step's state. State with another signature is rejected. */
+  readonly signature?: string
 } & (
   | {
       readonly kind: 'stream'
       readonly topic: string
       readonly value: Decoder<unknown>
       readonly time: ((value: unknown) => Date | number | string) | undefined
+      /** Whether tombstones are decoded and processed like other records, instead of being skipped. */
+      readonly keepsTombstones?: boolean
     }
-  | { readonly kind: 'table'; readonly topic: string; readonly value: Decoder<unknown> }
+  | {
+      readonly kind: 'table'
+      readonly topic: string
+      readonly value: Decoder<unknown>
+      /** The source topic of a repartitioned table. `topic` is then internal, and stateless steps copy the rows to it. */
+      readonly copyOf?: string
+      /** See `TableOptions.history`. */
+      readonly historyMs?: number | undefined
+      /** See `TableOptions.lookAhead`. */
+      readonly looksAhead?: boolean | undefined
+    }
+  /** A stateless step that can also change the key without repartitioning, and emit undefined as a tombstone. */
+  | {
+      readonly kind: 'process'
+      readonly label: string
+      apply<A extends About>(
+        value: unknown,
+        about: A,
+        emit: (value: unknown, about: A) => void,
+        before?: string | Uint8Array,
+      ): void
+    }
   | { readonly kind: 'filter'; keep(value: unknown, about: About): boolean }
   | { readonly kind: 'map'; change(value: unknown, about: About): unknown }
   | { readonly kind: 'flatMap'; change(value: unknown, about: About): Iterable<unknown> }
@@ -74,6 +102,10 @@ export type Step = {
       readonly kind: 'joinWithin'
       readonly isLeft: boolean
       readonly withinMs: number
+      readonly graceMs?: number
+      readonly lateTopic?: string | undefined
+      /** A further condition for a match, in addition to equal keys. */
+      matches?(value: unknown, other: unknown): boolean
       merge(value: unknown, other: unknown): unknown
     }
   | { readonly kind: 'aggregate'; readonly operator: AggregationKind; readonly aggregation: Aggregation }
@@ -105,4 +137,6 @@ export interface Graph {
   readonly errorTopic: string | undefined
   /** See `Plan.idleAfterMs`. */
   readonly idleAfterMs: number | undefined
+  /** See `Plan.isStrict`. */
+  readonly isStrict?: boolean
 }

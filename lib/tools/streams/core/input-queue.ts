@@ -9,6 +9,10 @@ import type { Input, InputBatch, InputRecord } from './types.ts'
 export interface DecodedRecord {
   readonly record: InputRecord
   readonly time: number
+  /** Of the next records of a task's inputs, the one with the lowest order is processed first. */
+  readonly order: number
+  /** Whether the record is a time marker or a stream's tombstone, which no step receives. */
+  readonly isIgnored: boolean
   readonly value: unknown
   /** The error thrown while decoding the value or extracting the time, if any. */
   readonly error: unknown
@@ -26,8 +30,10 @@ export class InputQueue {
   #head: DecodedRecord | undefined
   /** The offset after the last queued record, or undefined until the first batch arrives. */
   #end: number | undefined
-  /** Whether the last batch reached the partition's high watermark. */
+  /** Whether the last batch reached the partition's last stable offset. */
   isAtEnd = false
+  /** The offsets of the records that the user has asked to skip. */
+  readonly skipped = new Set<number>()
 
   constructor(input: Input, committedOffset: number | undefined) {
     this.input = input
@@ -44,11 +50,11 @@ export class InputQueue {
     return this.#next?.offset ?? this.#end
   }
 
-  add({ records, count, nextOffset, highWatermark }: InputBatch): void {
+  add({ records, count, nextOffset, endOffset }: InputBatch): void {
     this.#batches.push({ records: records[Symbol.iterator](), count })
     this.#next ??= this.#read()
     this.#end = nextOffset
-    this.isAtEnd = nextOffset >= highWatermark
+    this.isAtEnd = nextOffset >= endOffset
   }
 
   get head(): DecodedRecord | undefined {
@@ -76,15 +82,23 @@ function decodeRecord({ kind, step }: Input, record: InputRecord): DecodedRecord
   let time = Math.max(0, record.timestamp)
   let value: unknown
   let error: unknown
+  const hasValue = record.value !== null || (step.kind === 'stream' && step.keepsTombstones === true)
   try {
-    if (record.value !== null && 'value' in step)
+    if (hasValue && 'value' in step)
       value = rejectPromise(decodePart(step.value as Decoding, record, 'value'), 'The codec')
-    if (step.kind === 'stream' && step.time !== undefined && record.value !== null)
+    if (step.kind === 'stream' && step.time !== undefined && hasValue)
       time = toEventTime(step.time(value), 'The result of "time"')
   } catch (caught) {
     error = caught ?? new Error('The record was rejected without a reason.')
   }
-  return { record, time, value, error, header: header?.toString() }
+  const isIgnored = !hasValue && step.kind !== 'table'
+  // A tombstone or an invalid record has no event time, so it must not hold back its input. Neither must the rows of a repartitioned
+  // table, which are not in time order.
+  const isUnordered =
+    (isIgnored && header === undefined) ||
+    (error !== undefined && kind === 'stream') ||
+    (step.kind === 'table' && step.copyOf !== undefined)
+  return { record, time, order: isUnordered ? -1 : time, isIgnored, value, error, header: header?.toString() }
 }
 
 interface Decoding {

@@ -1,6 +1,9 @@
 /** Stream-table joins and windowed stream-stream joins. */
-import type { Step, StepOf } from './graph.ts'
-import { parseState, readableJson, serializeState } from './state-format.ts'
+import { ownDelay } from './delays.ts'
+import { defaultGraceMs, type Step, type StepOf } from './graph.ts'
+import { type BufferedRecord, JoinBuffer, parseChunkKey } from './join-buffer.ts'
+import { readableJson } from './state-format.ts'
+import { type Side, StepTime } from './step-time.ts'
 import {
   closeInBatches,
   type Context,
@@ -10,152 +13,131 @@ import {
   rowReader,
   type OperatorHost,
 } from './steps.ts'
-import type { StateStore } from './types.ts'
+import { UnmatchedRecords } from './unmatched-records.ts'
+import { afterGrace, type Problem } from './warnings.ts'
 
 /** Creates a stream-table join, which looks up the table row for each record's key. */
 export function joinStep(
   { from, isLeft, merge }: StepOf<'join'>,
   next: Receive,
-  { state, rowsAhead, unmatched }: OperatorHost,
+  { state, joinedTables, unmatched, warn }: OperatorHost,
 ): Operator {
   const table = from[1] as Step
   const read = rowReader(table)
-  const ahead = rowsAhead.get(table.name)
+  const source = joinedTables.get(table.name)
+  const dropped = noMatch(table.name)
+  const receive: Receive = (value, about) => {
+    const { key } = about
+    const row = key === null ? undefined : source ? source.rowFor(key, about) : state.get(table.name, 0, key)
+    if (row === undefined) unmatched()
+    if (row !== undefined || isLeft) next(merge(value, row === undefined ? undefined : read(row)), about)
+    else warn(dropped, about)
+  }
+  return { receive: [receive, () => undefined] }
+}
+
+function noMatch(name: string): Problem {
   return {
-    receive: [
-      (value, about) => {
-        const { key } = about
-        const row = key === null ? undefined : (state.get(table.name, 0, key) ?? ahead?.get(key))
-        if (row === undefined) unmatched()
-        if (row !== undefined || isLeft) next(merge(value, row === undefined ? undefined : read(row)), about)
-      },
-      () => undefined,
-    ],
+    summary: `had no match in "${name}"`,
+    remedy: 'An inner join drops such records, and a left join keeps them.',
   }
-}
-
-/** A buffered record that records from the other side of the join may still match. */
-interface BufferedRecord {
-  readonly time: number
-  readonly value: unknown
-  isMatched: boolean
-}
-
-/** A chunk of the buffered records for one side, key and bucket. */
-interface Chunk {
-  /** The chunk's sequence number. Full chunks are stored under separate keys that include this number. */
-  readonly index: number
-  readonly waiting: readonly BufferedRecord[]
-}
-
-/** Records are stored in chunks so that appending to a busy key does not rewrite all of the key's records. */
-const chunkRecords = 50
-
-/** The join buffer: the records of both sides, indexed by time bucket and key. */
-class JoinBuffer {
-  readonly #name: string
-  readonly #state: StateStore
-
-  constructor(name: string, state: StateStore) {
-    this.#name = name
-    this.#state = state
-  }
-
-  #read(bucket: number, entry: string): Chunk | undefined {
-    const row = this.#state.get(this.#name, bucket, entry)
-    return row === undefined ? undefined : (parseState(row) as Chunk)
-  }
-
-  #store(bucket: number, entry: string, chunk: Chunk): void {
-    this.#state.put(this.#name, bucket, entry, serializeState(chunk))
-  }
-
-  /** Calls `visit` with each chunk of a key's records, and writes the chunk back if `visit` returns true. */
-  visit(bucket: number, side: 0 | 1, key: string, visit: (waiting: readonly BufferedRecord[]) => boolean): void {
-    const last = this.#read(bucket, `${side}.${key}`)
-    for (let index = 0; last !== undefined && index <= last.index; index++) {
-      const entry = index === last.index ? `${side}.${key}` : `${side}${index}.${key}`
-      const chunk = index === last.index ? last : this.#read(bucket, entry)
-      if (chunk !== undefined && visit(chunk.waiting)) this.#store(bucket, entry, chunk)
-    }
-  }
-
-  append(bucket: number, side: 0 | 1, key: string, record: BufferedRecord): void {
-    const last = this.#read(bucket, `${side}.${key}`) ?? { index: 0, waiting: [] }
-    const isFull = last.waiting.length >= chunkRecords
-    if (isFull) this.#store(bucket, `${side}${last.index}.${key}`, last)
-    const next = isFull ? { index: last.index + 1, waiting: [record] } : { ...last, waiting: [...last.waiting, record] }
-    this.#store(bucket, `${side}.${key}`, next)
-  }
-}
-
-/** The grace period of stream-stream joins: how far a record may lag behind records from other partitions. */
-const joinGraceMs = 10_000
-
-/** Returns the maximum delay between a record's event time and the last join result that it can produce. */
-export function joinDelay(withinMs: number): number {
-  return 2 * withinMs + joinGraceMs
 }
 
 /**
- * Creates a stream-stream join. Records are buffered in buckets that span `withinMs`, so all matches of a record are in
- * three adjacent buckets. A bucket is deleted once no new record can match it, and a left join then emits the bucket's
- * unmatched left records.
+ * Creates a stream-stream join. A record's window closes `withinMs` plus the grace period after its time. The window of
+ * its latest possible partner closes another `withinMs` later, so the record is kept until then, as in Kafka Streams.
  */
 export function joinWithinStep(
-  { name, isLeft, withinMs, merge }: StepOf<'joinWithin'>,
+  step: StepOf<'joinWithin'>,
   delayMs: number,
   next: Receive,
-  { state, late, unmatched, attempt }: OperatorHost,
+  host: OperatorHost,
 ): Operator {
-  /** Counts an unmatched left record, and emits it if this is a left join. */
+  const { name, isLeft, withinMs, graceMs = defaultGraceMs, lateTopic, merge } = step
+  const retentionMs = ownDelay(step)
+  const [tooLate, dropped] = [afterGrace(name, graceMs, lateTopic), noMatch(name)]
+  const noKey = { summary: `had no key for "${name}"`, remedy: 'To join such records, give them a key with keyBy.' }
+  const time = new StepTime(name, delayMs, host, 'updates')
+  const buffer = new JoinBuffer(name, withinMs, host.state)
   const emitUnmatched = (value: unknown, about: Context): void => {
-    unmatched()
+    host.unmatched()
     if (isLeft) next(merge(value, undefined), about)
+    else host.warn(dropped, about)
   }
-  let closedTo = -Infinity
-  /** Bucket numbers start at 1, because bucket 0 is reserved for entries that never expire. */
-  const bucketAt = (time: number): number => Math.max(0, Math.floor(time / withinMs)) + 1
-  const records = new JoinBuffer(name, state)
-  const receive = (side: 0 | 1, value: unknown, about: Context): void => {
-    const { key, time } = about
-    if (key === null) return side === 0 ? emitUnmatched(value, about) : undefined
-    if (time + joinGraceMs < Math.max(about.seen - delayMs, closedTo)) return late(value, about, undefined)
-    const matches: BufferedRecord[] = []
-    for (let bucket = bucketAt(time - withinMs); bucket <= bucketAt(time + withinMs); bucket++)
-      records.visit(bucket, side === 0 ? 1 : 0, key, (waiting) => {
-        const inRange = waiting.filter((other) => Math.abs(other.time - time) <= withinMs)
-        matches.push(...inRange)
-        if (side === 0 || inRange.every(({ isMatched }) => isMatched)) return false
-        for (const other of inRange) other.isMatched = true
-        return true
-      })
-    records.append(bucketAt(time), side, key, { time, value, isMatched: matches.length > 0 })
+  const unmatched = new UnmatchedRecords(buffer, time, (key, record) => {
+    const about = contextAt(name, key, record.time)
+    host.attempt(readableJson(record.value), about, () => emitUnmatched(record.value, about))
+  })
+  const receive = (side: Side, value: unknown, about: Context): void => {
+    const { key } = about
+    if (key === null) return side === 0 ? emitUnmatched(value, about) : host.warn(noKey, about)
+    const otherSide = side === 0 ? 1 : 0
+    time.reach(about, side)
+    const [ownTime, otherTime] = [time.seenBy(about, side), time.seenBy(about, otherSide)]
+    const from = Math.max(about.time - withinMs, otherTime - retentionMs + 1)
+    const matches = match(
+      buffer,
+      otherSide,
+      key,
+      [from, about.time + withinMs],
+      (other) => (side === 0 ? step.matches?.(value, other) : step.matches?.(other, value)) ?? true,
+    )
+    const record = { time: about.time, value, isMatched: matches.length > 0 }
+    const chunk = about.time + retentionMs <= ownTime ? undefined : buffer.append(side, key, record)
     for (const other of matches) {
-      // The time of downstream steps lags this step by `joinDelay`, so they never consider a join result late.
-      const latest = Math.max(time, other.time)
+      const latest = Math.max(about.time, other.time)
       const merged = side === 0 ? merge(value, other.value) : merge(other.value, value)
       next(merged, { ...about, time: latest, seen: latest, window: undefined })
     }
+    if (record.isMatched) return
+    const behindMs = Math.max(ownTime, otherTime) - about.time
+    if (behindMs >= retentionMs) host.late(value, about, tooLate, behindMs)
+    if (side === 1) return
+    if (chunk !== undefined && about.time >= time.closedTo) unmatched.add(about.time, key, chunk)
+    else if (isLeft || behindMs < retentionMs) emitUnmatched(value, { ...about, window: undefined })
   }
+  let expiredTo = 1
+  const expire = closeInBatches(
+    (taskTime) => {
+      // The extra half window lets both sides pass the bucket, so that it is normally read only once.
+      const to = buffer.bucketAt(taskTime - retentionMs - withinMs / 2)
+      if (to <= expiredTo) return []
+      const entries = buffer.range(1, to)
+      if (entries !== undefined) expiredTo = to
+      return entries
+    },
+    ({ bucket, key }) => {
+      if (bucket < buffer.bucketAt(time.now(parseChunkKey(key).side) - retentionMs))
+        host.state.delete(name, bucket, key)
+    },
+  )
   return {
     receive: [(value, about) => receive(0, value, about), (value, about) => receive(1, value, about)],
-    advance: closeInBatches(
-      (time) => {
-        const last = Math.floor((time - withinMs - joinGraceMs) / withinMs)
-        if (last * withinMs + withinMs + joinGraceMs <= closedTo) return []
-        const closed = state.range(name, 1, last + 1)
-        if (closed !== undefined) closedTo = time
-        return closed
-      },
-      ({ bucket, key, value }) => {
-        state.delete(name, bucket, key)
-        if (!key.startsWith('0')) return
-        for (const record of (parseState(value) as Chunk).waiting) {
-          const about = contextAt(name, key.slice(key.indexOf('.') + 1), record.time)
-          if (!record.isMatched) attempt(readableJson(record.value), about, () => emitUnmatched(record.value, about))
-        }
-      },
-    ),
+    advance: (taskTime) => {
+      time.advance(taskTime)
+      return unmatched.close(taskTime - withinMs - graceMs) && expire(taskTime)
+    },
+    flush: (idleTime) => unmatched.flush(idleTime - withinMs - graceMs),
+    save: time.save,
   }
+}
+
+/** Returns a key's records with times from `from` to `to` inclusive, and marks left records as matched. */
+function match(
+  buffer: JoinBuffer,
+  side: Side,
+  key: string,
+  [from, to]: readonly [number, number],
+  accepts: (value: unknown) => boolean,
+): readonly BufferedRecord[] {
+  const matches: BufferedRecord[] = []
+  for (let bucket = buffer.bucketAt(from); bucket <= buffer.bucketAt(to); bucket++)
+    buffer.visit(bucket, side, key, (waiting) => {
+      const inRange = waiting.filter(({ time, value }) => time >= from && time <= to && accepts(value))
+      matches.push(...inRange)
+      if (side === 1 || inRange.every(({ isMatched }) => isMatched)) return false
+      for (const other of inRange) other.isMatched = true
+      return true
+    })
+  return matches
 }

@@ -30,11 +30,29 @@ export function everyStep(
   const schedule = (key: string, time: number): void => {
     state.put(name, time, key, '')
     state.put(name, 0, key, String(time))
+    closedTo = Math.min(closedTo, time - reminderStepMs)
   }
   const cancel = (key: string, time: number): void => {
     state.delete(name, time, key)
     state.delete(name, 0, key)
   }
+  const emitDue = closeInBatches(
+    (time) => {
+      const second = Math.floor(time / reminderStepMs) * reminderStepMs
+      if (second <= closedTo) return []
+      const due = state.range(name, 1, second + 1)
+      if (due?.length === 0) closedTo = second
+      return due
+    },
+    ({ bucket, key }) => {
+      const row = state.get(table.name, 0, key)
+      cancel(key, bucket)
+      if (row === undefined) return
+      schedule(key, bucket + everyMs)
+      const about = contextAt(name, key, bucket)
+      attempt(table.kind === 'table' ? row : readableState(row), about, () => next(read(row), about))
+    },
+  )
   return {
     receive: [
       (row, about, before) => {
@@ -56,22 +74,7 @@ export function everyStep(
         if (row !== undefined) schedule(key, due)
       },
     ],
-    advance: closeInBatches(
-      (time) => {
-        const second = Math.floor(time / reminderStepMs) * reminderStepMs
-        if (second <= closedTo) return []
-        const due = state.range(name, 1, second + 1)
-        if (due?.length === 0) closedTo = second
-        return due
-      },
-      ({ bucket, key }) => {
-        const row = state.get(table.name, 0, key)
-        cancel(key, bucket)
-        if (row === undefined) return
-        schedule(key, bucket + everyMs)
-        const about = contextAt(name, key, bucket)
-        attempt(table.kind === 'table' ? row : readableState(row), about, () => next(read(row), about))
-      },
-    ),
+    advance: emitDue,
+    flush: emitDue,
   }
 }

@@ -11,10 +11,13 @@ interface Change {
 /** Wraps a state store and keeps an undo log. */
 export class ReversibleState implements StateStore {
   readonly #state: StateStore
+  readonly #check: StateStore['put'] | undefined
   /** The undo log since `begin`, or undefined if changes are not being recorded. */
   #changes: Change[] | undefined
 
-  constructor(state: StateStore) {
+  /** `check` is called before each `put`, and may reject it by throwing. */
+  constructor(state: StateStore, check?: StateStore['put']) {
+    this.#check = check
     this.#state = state
   }
 
@@ -30,6 +33,7 @@ export class ReversibleState implements StateStore {
   put(store: string, bucket: number, key: string, value: StateValue): void {
     if (bucket > lastBucket)
       throw new RangeError(`The record's time is too far in the future: ${bucket} ms after 1970.`)
+    this.#check?.(store, bucket, key, value)
     this.#changes?.push({ store, bucket, key, before: this.#state.get(store, bucket, key) })
     this.#state.put(store, bucket, key, value)
   }

@@ -4,8 +4,9 @@ import type { StepOf, About, Step, WindowBounds } from './graph.ts'
 import { bufferOf, parseState, readableJson } from './state-format.ts'
 import { rejectPromise } from './synchronous.ts'
 import type { OutputRecord, StateEntry, StateStore, StateValue } from './types.ts'
+import type { Lateness, Problem } from './warnings.ts'
 
-/** The header in which tasks propagate their time through repartition topics. See time.ts. */
+/** The header in which tasks propagate their time through repartition topics. See task-time.ts. */
 export const timeHeader = 'samsa-time'
 
 /** The metadata that accompanies a record through the steps of a task. */
@@ -31,20 +32,30 @@ export interface Operator {
    * again.
    */
   readonly advance?: (time: number) => boolean
+  /**
+   * Emits the results that `advance` would emit at this time, because the input is quiet. It expires no state, and the
+   * time may decrease between calls. Returns false if work remains.
+   */
+  readonly flush?: (time: number) => boolean
+  /** Writes the operator's own times to its store before a commit. */
+  readonly save?: () => void
 }
 
 /** The services that a task provides to its operators. */
 export interface OperatorHost {
   readonly partition: number
   readonly state: StateStore
-  /**
-   * For each joined table, the rows that were in its topic at startup but that the task has not processed yet. A join
-   * falls back to them if a key has no current row. See rows-ahead.ts.
-   */
-  readonly rowsAhead: ReadonlyMap<string, { get(key: string): StateValue | undefined }>
+  /** The task's stream time. */
+  readonly time: number
+  /** Whether the task reads a repartition topic that several upstream tasks write to. */
+  readonly hasSeveralWriters: boolean
+  /** The joined tables that are read from topics, keyed by name. */
+  readonly joinedTables: ReadonlyMap<string, { rowFor(key: string, about: Context): StateValue | undefined }>
+  /** Reports a record to the user. */
+  warn(problem: Problem, about: Context, behindMs?: number): void
   send(record: OutputRecord): void
-  /** Counts a late record, and sends it to the late-record topic if one is configured. */
-  late(value: unknown, about: Context, topic: string | undefined): void
+  /** Counts and reports a late record, and sends it to the late-record topic if one is configured. */
+  late(value: unknown, about: Context, lateness: Lateness, behindMs: number): void
   /** Counts a record for which a join found no match. */
   unmatched(): void
   /** Runs `work`. If it throws, rolls back its state changes and output, and reports the error for this record. */
@@ -54,7 +65,7 @@ export interface OperatorHost {
 /**
  * The maximum number of entries closed per call. A window may have a million keys, and heartbeats must not be delayed.
  */
-const maxClosedPerCall = 5000
+export const maxClosedPerCall = 5000
 
 /** Builds an operator's `advance` function. `due` returns the entries to close, or undefined while they are loading. */
 export function closeInBatches(
@@ -96,7 +107,7 @@ export function contextAt(name: string, key: string, time: number, window?: Wind
 
 /** Creates a stateless operator. */
 export function simpleStep(
-  step: StepOf<'filter' | 'map' | 'flatMap' | 'merge' | 'updates' | 'final'>,
+  step: StepOf<'filter' | 'map' | 'flatMap' | 'process' | 'merge' | 'updates' | 'final'>,
   next: Receive,
 ): Operator {
   switch (step.kind) {
@@ -113,6 +124,8 @@ export function simpleStep(
           },
         ],
       }
+    case 'process':
+      return { receive: [(value, about, before) => step.apply(value, about, next, before)] }
     case 'merge':
       return { receive: [next, next] }
     case 'updates': {

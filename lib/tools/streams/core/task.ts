@@ -1,11 +1,13 @@
 /** Runs the steps of one sub-topology for one partition. */
 import { unreachable } from '../../../common/assert.ts'
 import { aggregateStep } from './aggregate.ts'
+import { ownDelay } from './delays.ts'
 import { deadLetter, RecordError } from './failures.ts'
 import type { Step } from './graph.ts'
 import { type DecodedRecord, InputQueue } from './input-queue.ts'
 import { keyText } from './keys.ts'
-import { joinDelay, joinStep, joinWithinStep } from './joins.ts'
+import { JoinedTable } from './joined-table.ts'
+import { joinStep, joinWithinStep } from './joins.ts'
 import {
   type Context,
   type Operator,
@@ -21,10 +23,10 @@ import { readableJson } from './state-format.ts'
 import { Outbox } from './outbox.ts'
 import { everyStep } from './reminders.ts'
 import { ReversibleState } from './reversible-state.ts'
-import { RowsAhead } from './rows-ahead.ts'
-import { noRecordYet, TaskTime, timeText } from './time.ts'
+import { RecordLimits } from './record-limits.ts'
+import { TaskTime } from './task-time.ts'
+import { timeText } from './time.ts'
 import type {
-  Input,
   InputBatch,
   InputRecord,
   OutputRecord,
@@ -36,22 +38,24 @@ import type {
   TaskOutput,
   TaskPosition,
 } from './types.ts'
-import { finalDelay, windowStep } from './windows.ts'
+import { type Lateness, type Problem, type Warning, WarningLog } from './warnings.ts'
+import { windowStep } from './windows.ts'
 
 /** The implementation of `Task`. */
 export class SubtopologyTask implements Task, OperatorHost {
   readonly partition: number
   readonly state: ReversibleState
-  /** The look-ahead rows of the tables that streams are joined with, keyed by table name. */
-  readonly rowsAhead: ReadonlyMap<string, RowsAhead>
+  readonly hasSeveralWriters: boolean
+  readonly joinedTables = new Map<string, JoinedTable>()
+  readonly #limits: RecordLimits
+  /** The time without any input after which results are flushed. */
+  readonly #flushAfterMs: number
   readonly #errorTopic: string | undefined
   readonly #queues: readonly InputQueue[]
   readonly #time: TaskTime
-  /** The kind of input that advances stream time. Tables do so only if the task has no other input. */
-  readonly #clockKind: Input['kind']
   readonly #receivers = new Map<Step, Receive>()
   /** Operators whose state expires, each with the delay by which its time lags the task's time. */
-  readonly #expiring: { readonly advance: (time: number) => boolean; readonly delayMs: number }[] = []
+  readonly #expiring: { readonly operator: Omit<Operator, 'receive'>; readonly delayMs: number }[] = []
   /** The repartition topics to which this task writes time markers. */
   readonly #markers: { topic: string; partitions: number; delayMs: number; last: string }[] = []
   #records = new Outbox()
@@ -60,23 +64,36 @@ export class SubtopologyTask implements Task, OperatorHost {
   #failed = 0
   /** The time to which all operators have been advanced. */
   #closedTo = -Infinity
+  /** The time of a flush that has yielded. It must be completed before anything else changes the state. */
+  #flushingTo: number | undefined
+  /** How long the input had been quiet when the task last had nothing left to do. */
+  #quietMs = 0
+  readonly #warnings = new WarningLog()
+  /** The warnings about the current record, which are discarded if it fails. */
+  readonly #newWarnings: Warning[] = []
 
   /** `committed` holds the last committed position of each input that has one, as returned by `take`. */
   constructor(plan: Plan, part: Subtopology, partition: number, state: StateStore, committed: readonly TaskPosition[]) {
     this.partition = partition
-    this.state = new ReversibleState(state)
-    const joined = part.stores.filter(({ isJoined }) => isJoined)
-    this.rowsAhead = new Map(joined.map((store) => [store.name, new RowsAhead(this.state, store)]))
+    this.#limits = new RecordLimits(plan.maxRecordBytes, part.stores)
+    this.state = new ReversibleState(state, this.#limits.checkEntry)
+    this.hasSeveralWriters = part.inputs.some(({ writers }) => writers > 1)
     this.#errorTopic = plan.errorTopic
-    this.#time = new TaskTime(part.inputs)
-    this.#clockKind = part.inputs.every(({ kind }) => kind === 'table') ? 'table' : 'stream'
+    this.#flushAfterMs = plan.isStrict ? Infinity : (plan.idleAfterMs ?? Infinity)
+    this.#time = new TaskTime(plan, part.inputs, new Map(committed.map(({ topic, metadata }) => [topic, metadata])))
     // When timestamps are equal, table rows are processed before stream records.
     const inputs = [...part.inputs].sort((a, b) => Number(b.kind === 'table') - Number(a.kind === 'table'))
-    this.#queues = inputs.map((input) => {
-      const last = committed.find(({ topic }) => topic === input.topic)
-      if (last !== undefined) this.#time.restore(input.topic, last.metadata)
-      return new InputQueue(input, last?.nextOffset)
-    })
+    this.#queues = inputs.map(
+      (input) => new InputQueue(input, committed.find(({ topic }) => topic === input.topic)?.nextOffset),
+    )
+    for (const {
+      input: { step },
+      position = 0,
+    } of this.#queues) {
+      const store = part.stores.find(({ name, isJoined }) => isJoined && name === step.name)
+      if (step.kind === 'table' && store !== undefined)
+        this.joinedTables.set(step.name, new JoinedTable(step, store, part, this, position))
+    }
     this.#connect(plan, part)
   }
 
@@ -89,17 +106,20 @@ export class SubtopologyTask implements Task, OperatorHost {
     for (const step of [...part.graph].reverse()) {
       const delayMs = delayBefore(step, delays)
       const next = toAll(receivers.get(step))
-      const operator = this.#operator(plan, step, delayMs, next, toAll(finals.get(step)))
+      const operator = this.#operator(plan, step, delayMs, next, finals.has(step) ? toAll(finals.get(step)) : undefined)
       step.from.forEach((from, index) => {
         const targets = step.kind === 'final' ? finals : receivers
         targets.set(from, [operator.receive[index] as Receive, ...(targets.get(from) ?? [])])
       })
-      if (operator.advance !== undefined) this.#expiring.unshift({ advance: operator.advance, delayMs })
+      if (operator.advance !== undefined) this.#expiring.unshift({ operator, delayMs })
     }
+    // Row versions expire last, because the results of the other operators may still be joined with them.
+    const delayMs = Math.max(0, ...delays.values())
+    for (const operator of this.joinedTables.values()) this.#expiring.push({ operator, delayMs })
     for (const { step } of part.inputs) this.#receivers.set(step, toAll(receivers.get(step)))
   }
 
-  #operator(plan: Plan, step: Step, delayMs: number, next: Receive, final: Receive): Operator {
+  #operator(plan: Plan, step: Step, delayMs: number, next: Receive, final: Receive | undefined): Operator {
     switch (step.kind) {
       case 'stream':
       case 'table':
@@ -107,13 +127,14 @@ export class SubtopologyTask implements Task, OperatorHost {
       case 'filter':
       case 'map':
       case 'flatMap':
+      case 'process':
       case 'merge':
       case 'updates':
       case 'final':
         return simpleStep(step, next)
       case 'keyBy': {
         const { topic, partitions } = findRepartitionTopic(plan, step)
-        this.#markers.push({ topic, partitions, delayMs, last: '' })
+        this.#markers.push({ topic, partitions, delayMs, last: timeText(-Infinity) })
         return rekeyStep(step, topic, delayMs, this)
       }
       case 'join':
@@ -147,18 +168,62 @@ export class SubtopologyTask implements Task, OperatorHost {
     return queue
   }
 
+  skip(topic: string, offset: number): void {
+    this.#queue(topic).skipped.add(offset)
+  }
+
+  quiet(quietMsOf: (topic: string) => number | undefined): void {
+    this.#time.applyQuiet((topic) => (this.#queue(topic).head === undefined ? quietMsOf(topic) : 0))
+  }
+
   process(): boolean {
-    if (!this.#closeTo(this.time)) return false
-    for (let queue = this.#oldest(); queue !== undefined; queue = this.#oldest()) {
-      const { input, head } = queue
-      if (head === undefined) break
-      const isMarker = head.record.value === null && head.header !== undefined
-      if (isMarker) this.#time.applyMarker(input.topic, head.header)
-      else if (input.kind === this.#clockKind && head.error === undefined) this.#time.advance(head.time)
-      if ((isMarker || input.kind === this.#clockKind) && !this.#closeTo(this.time)) return false
-      if (!isMarker) this.#receive(queue, head)
+    if (!this.#flush() || !this.#closeTo(this.time)) return false
+    for (let queue = this.#oldest(); queue?.head !== undefined; queue = this.#oldest()) {
+      if (!this.#processHead(queue, queue.head)) return false
       queue.shift()
     }
+    const { quietMs } = this.#time
+    const isCaughtUp = this.#queues.every(({ head, isAtEnd }) => isAtEnd && head === undefined)
+    if (isCaughtUp && quietMs !== this.#quietMs && quietMs >= this.#flushAfterMs && this.time > -Infinity)
+      this.#flushingTo = this.time + quietMs - this.#flushAfterMs
+    if (isCaughtUp || quietMs < this.#quietMs) this.#quietMs = quietMs
+    return this.#flush()
+  }
+
+  /** Returns false if it must be called again for the same record. */
+  #processHead({ input, skipped }: InputQueue, head: DecodedRecord): boolean {
+    const { step, topic, kind } = input
+    const { record, time, value, error, header } = head
+    if (head.isIgnored) {
+      if (header !== undefined) this.#time.applyMarker(topic, header)
+      return this.#closeTo(this.time)
+    }
+    const isSkipped = skipped.size > 0 && skipped.has(record.offset)
+    let seen = time
+    if (kind === 'repartition') seen = Number(header ?? time)
+    else if (error === undefined && !isSkipped) {
+      seen = this.#time.applyRecord(topic, time)
+      if (kind === 'stream') this.#quietMs = 0
+      if (!this.#closeTo(this.time)) return false
+    }
+    const about: Context = {
+      key: record.key && keyText(record.key),
+      time,
+      seen,
+      topic,
+      partition: this.partition,
+      offset: record.offset,
+      headers: record.headers.length === 0 ? noHeaders : userHeaders(record),
+      window: undefined,
+    }
+    const before = step.kind === 'table' ? this.#storeRow(step.name, about, record.value) : undefined
+    if (isSkipped) this.#countFailure(skippedRecord, about)
+    else if (error !== undefined) this.#handleFailure(record.value, about, error)
+    else
+      this.attempt(record.value, about, () => {
+        if (step.kind === 'table') requiredKey(about)
+        this.#receivers.get(step)?.(value, about, before)
+      })
     return true
   }
 
@@ -169,56 +234,37 @@ export class SubtopologyTask implements Task, OperatorHost {
     let oldest: InputQueue | undefined
     for (const queue of this.#queues) {
       if (queue.head === undefined && !queue.isAtEnd) return undefined
-      if (queue.head !== undefined && queue.head.time < (oldest?.head?.time ?? Infinity)) oldest = queue
+      if (queue.head !== undefined && queue.head.order < (oldest?.head?.order ?? Infinity)) oldest = queue
     }
-    // Hold back a table row while older records may still be in flight in a repartition topic.
-    const isTooNew = oldest?.input.kind === 'table' && (oldest.head?.time ?? 0) > this.#time.ofWriters
-    return isTooNew && !this.#queues.some(({ input, length }) => input.kind !== 'table' && length > 0)
-      ? undefined
-      : oldest
+    return oldest
   }
 
   #closeTo(time: number): boolean {
     if (time <= this.#closedTo) return true
-    for (const { advance, delayMs } of this.#expiring) if (!advance(time - delayMs)) return false
+    for (const { operator, delayMs } of this.#expiring) if (operator.advance?.(time - delayMs) === false) return false
     this.#closedTo = time
     return true
   }
 
-  #receive({ input }: InputQueue, { record, time, value, error, header }: DecodedRecord): void {
-    const { step, topic, kind } = input
-    const about: Context = {
-      key: record.key && keyText(record.key),
-      time,
-      seen: kind === 'repartition' ? Number(header ?? time) : Math.max(time, this.#time.own),
-      topic,
-      partition: this.partition,
-      offset: record.offset,
-      headers: record.headers.length === 0 ? noHeaders : userHeaders(record),
-      window: undefined,
-    }
-    const before = step.kind === 'table' ? this.#storeRow(step.name, about.key, record) : undefined
-    if (error !== undefined) return this.#handleFailure(record.value, about, error)
-    this.attempt(record.value, about, () => {
-      if (step.kind === 'table') requiredKey(about)
-      if (step.kind === 'table' || record.value !== null) this.#receivers.get(step)?.(value, about, before)
-    })
+  #flush(): boolean {
+    const time = this.#flushingTo
+    if (time === undefined) return true
+    for (const { operator, delayMs } of this.#expiring) if (operator.flush?.(time - delayMs) === false) return false
+    this.#flushingTo = undefined
+    return true
   }
 
   /**
    * Stores a table row and returns the previous one. Undecodable rows are stored too, so the state mirrors the topic.
    */
-  #storeRow(table: string, key: string | null, { offset, value: row }: InputRecord): StateValue | undefined {
+  #storeRow(table: string, about: Context, row: Buffer | null): StateValue | undefined {
+    const { key } = about
     if (key === null) return undefined
-    this.rowsAhead.get(table)?.pass(offset, key)
     const before = this.state.get(table, 0, key)
     if (row === null) this.state.delete(table, 0, key)
     else this.state.put(table, 0, key, row)
+    this.joinedTables.get(table)?.update(key, before, row, about)
     return before
-  }
-
-  advance(time: number): void {
-    this.#time.advance(time)
   }
 
   get sentBytes(): number {
@@ -226,18 +272,19 @@ export class SubtopologyTask implements Task, OperatorHost {
   }
 
   get time(): number {
-    const time = this.#now
-    return time === noRecordYet ? -Infinity : time
+    return this.#time.now
   }
 
-  get #now(): number {
-    return this.#time.now(this.#queues.every(({ input, isAtEnd }) => isAtEnd || input.kind === 'repartition'))
+  get highestTime(): number {
+    return this.#time.highest
   }
 
   take(): TaskOutput {
     this.#sendTimeMarkers()
+    for (const { operator } of this.#expiring) operator.save?.()
+    this.#keepWarnings()
     const counts = { late: this.#late, unmatched: this.#unmatched, failed: this.#failed }
-    const output = { records: this.#records, positions: this.#positions(), ...counts }
+    const output = { records: this.#records, positions: this.#positions(), warnings: this.#warnings.take(), ...counts }
     this.#records = new Outbox()
     this.#late = 0
     this.#unmatched = 0
@@ -247,13 +294,13 @@ export class SubtopologyTask implements Task, OperatorHost {
 
   /** Writes a time marker to every partition of each repartition topic if the task's time has changed. */
   #sendTimeMarkers(): void {
-    const now = this.#now
+    const now = this.time
     for (const marker of this.#markers) {
-      const text = timeText(now - marker.delayMs)
-      if (text === marker.last || now === -Infinity) continue
+      const text = timeText(now - marker.delayMs) + (this.#quietMs > 0 ? ` ${this.#quietMs}` : '')
+      if (text === marker.last) continue
       marker.last = text
       const headers = [[timeHeader, `${this.partition} ${text}`]] as const
-      const timestamp = Number.isFinite(now) ? Math.max(0, now - marker.delayMs) : 0
+      const timestamp = Math.max(0, now - marker.delayMs)
       for (let partition = 0; partition < marker.partitions; partition++)
         this.send({ topic: marker.topic, partition, key: null, value: null, timestamp, headers })
     }
@@ -268,10 +315,19 @@ export class SubtopologyTask implements Task, OperatorHost {
 
   // Operators hold references to these functions, so they are bound properties and not methods.
 
-  readonly send = (record: OutputRecord): void => this.#records.push(record)
+  readonly send = (record: OutputRecord): void => {
+    this.#limits.checkRecord(record)
+    this.#records.push(record)
+  }
 
-  readonly late = (value: unknown, { key, time, headers }: Context, topic: string | undefined): void => {
+  readonly warn = ({ summary, remedy }: Problem, { topic, partition, offset }: Context, behindMs = 0): void => {
+    this.#newWarnings.push({ summary, remedy, first: { topic, partition, offset }, count: 1, behindMs })
+  }
+
+  readonly late = (value: unknown, about: Context, lateness: Lateness, behindMs: number): void => {
+    const [{ key, time, headers }, { topic }] = [about, lateness]
     this.#late++
+    this.warn(lateness, about, behindMs)
     if (topic === undefined) return
     this.send({ topic, partition: undefined, key, value: Buffer.from(readableJson(value)), timestamp: time, headers })
   }
@@ -280,6 +336,7 @@ export class SubtopologyTask implements Task, OperatorHost {
 
   readonly attempt = (value: StateValue | null, about: Context, work: () => void): void => {
     const [sent, late, unmatched] = [this.#records.sizeBytes, this.#late, this.#unmatched]
+    this.#keepWarnings()
     this.state.begin()
     try {
       work()
@@ -287,6 +344,7 @@ export class SubtopologyTask implements Task, OperatorHost {
     } catch (error) {
       this.state.undo()
       this.#records.truncate(sent)
+      this.#newWarnings.length = 0
       this.#late = late
       this.#unmatched = unmatched
       this.#handleFailure(value, about, error)
@@ -295,10 +353,26 @@ export class SubtopologyTask implements Task, OperatorHost {
 
   #handleFailure(value: StateValue | null, about: Context, cause: unknown): void {
     if (this.#errorTopic === undefined) throw new RecordError(about, cause)
+    try {
+      this.send(deadLetter(this.#errorTopic, about, value, cause))
+    } catch (error) {
+      throw new RecordError(about, error)
+    }
+    const remedy = `The dead letters in topic "${this.#errorTopic}" have the errors in their headers.`
+    this.#countFailure({ summary: 'could not be processed', remedy }, about)
+  }
+
+  #countFailure(problem: Problem, about: Context): void {
     this.#failed++
-    this.send(deadLetter(this.#errorTopic, about, value, cause))
+    this.warn(problem, about)
+  }
+
+  #keepWarnings(): void {
+    if (this.#newWarnings.length > 0) this.#warnings.add(this.#newWarnings.splice(0))
   }
 }
+
+const skippedRecord: Problem = { summary: 'skipped', remedy: 'This was requested with "samsa stream skip".' }
 
 const noHeaders: readonly [] = []
 
@@ -309,13 +383,6 @@ function userHeaders({ headers }: InputRecord): Context['headers'] {
 /** Returns how far a step's time may lag the task's time. */
 function delayBefore({ from }: Step, delays: ReadonlyMap<Step, number>): number {
   return Math.max(0, ...from.map((upstream) => delays.get(upstream) ?? 0))
-}
-
-/** Returns how far a step's results may lag the step's own time. */
-function ownDelay(step: Step): number {
-  const [from] = step.from
-  if (step.kind === 'final' && from?.kind === 'window') return finalDelay(from.windows, from.graceMs)
-  return step.kind === 'joinWithin' ? joinDelay(step.withinMs) : 0
 }
 
 function findRepartitionTopic(plan: Plan, step: Step): { readonly topic: string; readonly partitions: number } {

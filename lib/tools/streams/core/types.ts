@@ -14,6 +14,7 @@
 import type { Position } from '../../../client/api/records.ts'
 import type { ConsumedRecord, RecordStream } from '../../../client/consumer/fetched-batches.ts'
 import type { Step } from './graph.ts'
+import type { Warning } from './warnings.ts'
 
 /** The execution plan of a program: sub-topologies that are connected only through topics. */
 export interface Plan {
@@ -23,10 +24,14 @@ export interface Plan {
   /** Internal topics, to be created before the program starts. */
   readonly topics: readonly InternalTopic[]
   /**
-   * The idle timeout. When a task is caught up and has received no records for this long, the worker calls `advance(now
-   * - idleAfterMs)`. If undefined, only records advance time.
+   * The idle timeout, after which a quiet partition no longer holds back the others. If all input is quiet for this
+   * long, results that wait for a time are emitted as if stream time went on. If undefined, neither happens.
    */
   readonly idleAfterMs: number | undefined
+  /** Whether results wait for records even if all input is quiet, and each source topic has its own time. */
+  readonly isStrict: boolean
+  /** The `max.message.bytes` of the topics that the program writes to, where known. */
+  readonly maxRecordBytes: ReadonlyMap<string, number>
   /** The dead-letter topic. If undefined, a record that cannot be processed stops the program. */
   readonly errorTopic: string | undefined
 }
@@ -73,14 +78,14 @@ export interface Store {
  */
 export interface InternalTopic {
   readonly name: string
-  readonly kind: 'repartition' | 'changelog'
+  readonly kind: 'repartition' | 'changelog' | 'table'
   readonly partitions: number
 }
 
 /** A stored value. A string is equivalent to its UTF-8 bytes, and a store may return either form. */
 export type StateValue = string | Uint8Array
 
-/** The highest time bucket. This number and its successor both fit in six bytes. */
+/** The highest bucket, which holds an operator's own times. This number and its successor both fit in six bytes. */
 export const lastBucket = 2 ** 48 - 2
 
 /** An entry of a store. */
@@ -111,7 +116,7 @@ export interface StateStore {
 export type InputRecord = ConsumedRecord
 
 /** Records of one partition, as consumers return them. */
-export type InputBatch = Omit<RecordStream, 'partition'>
+export type InputBatch = Omit<RecordStream, 'partition' | 'highWatermark'>
 
 /** A record to send. */
 export interface OutputRecord {
@@ -140,6 +145,7 @@ export interface TaskOutput {
   readonly unmatched: number
   /** The number of records that could not be processed. `records` includes their dead-letter records. */
   readonly failed: number
+  readonly warnings: readonly Warning[]
 }
 
 /** One sub-topology running on one partition. */
@@ -160,11 +166,14 @@ export interface Task {
    */
   process(): boolean
   /**
-   * Declares that source topics will deliver no record older than `time`, so that `process` can close windows. Each
-   * call makes the task write time markers to its repartition topics, so call it less often the longer the input is
-   * idle.
+   * Reports how long each source topic has been caught up without a record; undefined keeps the last report. Call
+   * `process` afterwards. Each call makes the task write time markers, so call it less often the longer all is quiet.
    */
-  advance(time: number): void
+  quiet(quietMsOf: (topic: string) => number | undefined): void
+  /** Makes the task skip an input record when it reaches it. */
+  skip(topic: string, offset: number): void
+  /** The highest event time in the task's source topics. */
+  readonly highestTime: number
   /** The task's stream time in milliseconds since the Unix epoch, or -Infinity before the first record. */
   readonly time: number
   /** The size of the output records that the next `take` will return. */

@@ -1,154 +1,110 @@
 /**
- * Windowed aggregations. A window closes when the task's time passes its end plus the grace period. Its result is then
- * final, and its state is deleted.
+ * Aggregations in tumbling and hopping windows. A window closes when stream time reaches its end plus the grace period.
+ * Its state, which is stored in the bucket of its end time, is then deleted.
  */
-import type { FixedWindows, StepOf, WindowBounds, WindowKind } from './graph.ts'
-import { parseState, readableJson, readableState, serializeState } from './state-format.ts'
+import type { FixedWindows, StepOf } from './graph.ts'
+import { sessionStep } from './sessions.ts'
+import { parseState, readableState, serializeState } from './state-format.ts'
+import { StepTime } from './step-time.ts'
 import { closeInBatches, contextAt, type Operator, type Receive, requiredKey, type OperatorHost } from './steps.ts'
+import { lastBucket, type StateEntry, type StateValue } from './types.ts'
+import { afterGrace, afterIdleResult } from './warnings.ts'
 import { windowGrid } from './window-grid.ts'
 
-/** Sessions close on whole seconds, so that advancing time by a few milliseconds needs no state lookup. */
-const sessionStepMs = 1000
+/** The prefix of the state of an open window whose final result was emitted while the input was quiet. */
+const emittedMark = '#'
 
-/** Returns whether two sessions must be merged. As in Kafka Streams, that includes sessions that only touch. */
-export function touch(a: WindowBounds, b: WindowBounds): boolean {
-  return a.start <= b.end && b.start <= a.end
+/** Returns a window's serialized aggregate. That is the stored value itself, unless the window has been emitted. */
+export function windowAggregate(stored: StateValue): StateValue {
+  const isEmitted = stored[0] === (typeof stored === 'string' ? emittedMark : emittedMark.charCodeAt(0))
+  return isEmitted ? stored.slice(emittedMark.length) : stored
 }
 
-/** Returns how far the final results of these windows may lag the task's time. */
-export function finalDelay(windows: WindowKind, graceMs: number): number {
-  return 'gapMs' in windows ? graceMs + sessionStepMs : graceMs
-}
-
-/** Creates a windowed aggregation. `delayMs` is how far this step's time lags the task's time. */
+/**
+ * Creates a windowed aggregation. `delayMs` is how far this step's time lags the task's time. `final` is undefined if
+ * the program does not use final results.
+ */
 export function windowStep(
   step: StepOf<'window'>,
   delayMs: number,
   next: Receive,
-  final: Receive,
+  final: Receive | undefined,
   host: OperatorHost,
 ): Operator {
   const { windows } = step
+  const time = new StepTime(step.name, delayMs, host, final === undefined ? 'updates' : 'final')
   return 'gapMs' in windows
-    ? sessions(step, windows.gapMs, delayMs, next, final, host)
-    : fixedWindows(step, windows, delayMs, next, final, host)
+    ? sessionStep(step, windows.gapMs, time, next, final, host)
+    : fixedWindows(step, windows, time, next, final, host)
 }
 
-/** Aggregates in tumbling or hopping windows. A window's state is stored in the bucket of its end time. */
 function fixedWindows(
   { name, graceMs, lateTopic, aggregation }: StepOf<'window'>,
   windows: FixedWindows,
-  delayMs: number,
+  time: StepTime,
   next: Receive,
-  final: Receive,
-  { state, late, attempt }: OperatorHost,
+  final: Receive | undefined,
+  { state, late, warn, attempt }: OperatorHost,
 ): Operator {
   const grid = windowGrid(windows)
-  /** Windows that end at or before this time are closed. The next window ends at `nextEnd`. */
-  let closedTo = -Infinity
+  const [tooLate, missedResult] = [afterGrace(name, graceMs, lateTopic), afterIdleResult(name, lateTopic)]
+  /** The end of the next window to close. */
   let nextEnd = -Infinity
-  return {
-    receive: [
-      (value, about) => {
-        const key = requiredKey(about)
-        const open = Math.max(about.seen - delayMs - graceMs, closedTo)
-        const openWindows = grid.at(about.time).filter(({ end }) => end > open)
-        if (openWindows.length === 0) late(value, about, lateTopic)
-        for (const window of openWindows) {
-          const before = state.get(name, window.end, key)
-          const now = aggregation.add(before === undefined ? aggregation.start() : parseState(before), value)
-          state.put(name, window.end, key, serializeState(now))
-          next(now, { ...about, window }, before)
-        }
-      },
-    ],
-    advance: closeInBatches(
-      (time) => {
-        const end = time - graceMs
-        if (end < nextEnd) return []
-        const closed = state.range(name, 1, end + 1)
-        if (closed === undefined) return undefined
-        closedTo = end
-        nextEnd = grid.endAfter(end)
-        return closed
-      },
-      ({ bucket, key, value }) => {
-        state.delete(name, bucket, key)
-        const about = contextAt(name, key, bucket - 1, { start: grid.startOf(bucket), end: bucket })
-        attempt(readableState(value), about, () => final(parseState(value), about))
-      },
-    ),
+  /** All stored windows that end at or before this time have been emitted. */
+  let flushedTo = 0
+  const receive: Receive = (value, about) => {
+    const key = requiredKey(about)
+    time.reach(about)
+    const now = time.seenBy(about)
+    const closedTo = Math.max(now - graceMs, time.closedTo)
+    const openWindows = grid.at(about.time).filter(({ end }) => end > closedTo)
+    if (openWindows.length === 0) return late(value, about, tooLate, now - about.time)
+    let emitted = 0
+    for (const window of openWindows) {
+      const stored = state.get(name, window.end, key)
+      const before = stored && windowAggregate(stored)
+      const sum = aggregation.add(before === undefined ? aggregation.start() : parseState(before), value)
+      state.put(name, window.end, key, before === stored ? serializeState(sum) : emittedMark + serializeState(sum))
+      if (before !== stored) emitted++
+      if (window.end <= flushedTo) flushedTo = window.end - 1
+      next(sum, { ...about, window }, before)
+    }
+    if (emitted === openWindows.length) late(value, about, missedResult, 0)
+    else if (emitted > 0) warn(missedResult, about)
   }
-}
-
-interface Session extends WindowBounds {
-  readonly sum: unknown
-}
-
-/**
- * Aggregates in session windows. Bucket 0 holds each key's open sessions. Every other bucket lists the keys that have a
- * session due to close at that time, unless the session has been extended since.
- */
-function sessions(
-  { name, graceMs, lateTopic, aggregation }: StepOf<'window'>,
-  gapMs: number,
-  delayMs: number,
-  next: Receive,
-  final: Receive,
-  { state, late, attempt }: OperatorHost,
-): Operator {
-  let closedTo = -Infinity
-  const closesAt = ({ end }: WindowBounds): number => Math.ceil((end + graceMs) / sessionStepMs) * sessionStepMs
-  const sessionsOf = (key: string): readonly Session[] => {
-    const row = state.get(name, 0, key)
-    return row === undefined ? [] : (parseState(row) as readonly Session[])
+  const emit = ({ bucket, key, value }: StateEntry): void => {
+    if (final === undefined || windowAggregate(value) !== value) return
+    const about = contextAt(name, key, bucket - 1, { start: grid.startOf(bucket), end: bucket })
+    attempt(readableState(value), about, () => final(parseState(value), about))
   }
-  const store = (key: string, open: readonly Session[]): void => {
-    if (open.length === 0) state.delete(name, 0, key)
-    else state.put(name, 0, key, serializeState(open))
-  }
-  return {
-    receive: [
-      (value, about) => {
-        const key = requiredKey(about)
-        const { time } = about
-        // This record could belong to a session that has closed, so it is late even if its own window is still open.
-        if (time + graceMs < Math.max(about.seen - delayMs, closedTo)) return late(value, about, lateTopic)
-        const window = { start: time, end: time + gapMs }
-        const stored = sessionsOf(key)
-        const touched = stored.filter((session) => touch(session, window))
-        const sums = touched.map(({ sum }) => sum)
-        const sum = sums.length === 0 ? undefined : sums.reduce((a, b) => aggregation.merge?.(a, b))
-        const before = sums.length === 0 ? undefined : serializeState(sum)
-        const now = aggregation.add(before === undefined ? aggregation.start() : sum, value)
-        const bounds = {
-          start: Math.min(time, ...touched.map(({ start }) => start)),
-          end: Math.max(window.end, ...touched.map(({ end }) => end)),
-        }
-        store(key, [...stored.filter((session) => !touched.includes(session)), { sum: now, ...bounds }])
-        if (before === undefined) state.put(name, closesAt(bounds), key, '')
-        next(now, { ...about, window: bounds }, before)
-      },
-    ],
-    advance: closeInBatches(
-      (time) => {
-        if (time < closedTo + sessionStepMs) return []
-        const due = state.range(name, 1, time + 1)
-        if (due !== undefined) closedTo = Math.floor(time / sessionStepMs) * sessionStepMs
-        return due
-      },
-      ({ bucket, key }) => {
-        state.delete(name, bucket, key)
-        const stored = sessionsOf(key)
-        const open = stored.filter((session) => closesAt(session) > closedTo)
-        store(key, open)
-        for (const session of open) state.put(name, closesAt(session), key, '')
-        for (const session of stored.filter((candidate) => !open.includes(candidate))) {
-          const { start, end, sum } = session
-          const about = contextAt(name, key, end - 1, { start, end })
-          attempt(readableJson(sum), about, () => final(sum, about))
-        }
-      },
-    ),
-  }
+  const advance = closeInBatches(
+    (taskTime) => {
+      time.advance(taskTime)
+      const end = Math.min(time.now() - graceMs, lastBucket - 1)
+      if (end < nextEnd || end < 0) return []
+      const closed = state.range(name, 1, end + 1)
+      if (closed === undefined) return undefined
+      time.closedTo = Math.max(time.closedTo, end)
+      nextEnd = grid.endAfter(end)
+      return closed
+    },
+    (entry) => {
+      state.delete(name, entry.bucket, entry.key)
+      emit(entry)
+    },
+  )
+  const flush = closeInBatches(
+    (idleTime) => {
+      const end = Math.min(idleTime - graceMs, lastBucket - 1)
+      if (final === undefined || end <= flushedTo) return []
+      const due = state.range(name, flushedTo + 1, end + 1)
+      if (due !== undefined) flushedTo = end
+      return due?.filter(({ value }) => windowAggregate(value) === value)
+    },
+    (entry) => {
+      state.put(name, entry.bucket, entry.key, emittedMark + String(entry.value))
+      emit(entry)
+    },
+  )
+  return { receive: [receive], advance, flush, save: time.save }
 }

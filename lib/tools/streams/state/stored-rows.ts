@@ -4,8 +4,11 @@
 import { readRanges, type Range } from '../../../client/consumer/ranges.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import type { WindowBounds } from '../core/graph.ts'
+import { type Chunk, parseChunkKey } from '../core/join-buffer.ts'
 import { keyText } from '../core/keys.ts'
 import { bufferOf, parseState, readableJson, readableState } from '../core/state-format.ts'
+import { lastBucket } from '../core/types.ts'
+import { windowAggregate } from '../core/windows.ts'
 import { windowGrid } from '../core/window-grid.ts'
 import type { StateShape } from '../worker/state-shapes.ts'
 import { parseEntryKey } from './state-database.ts'
@@ -46,21 +49,17 @@ export async function readRows(
 function decodeKey(shape: StateShape, bytes: Buffer): string {
   if (shape.by === 'table') return keyText(bytes)
   const { key } = parseEntryKey(noPrefix, bytes)
-  return shape.by === 'join' ? joinKey(key) : key
-}
-
-/** Strips the side and chunk number that a join prepends to its keys. */
-function joinKey(key: string): string {
-  return key.slice(key.indexOf('.') + 1)
+  return shape.by === 'join' ? parseChunkKey(key).key : key
 }
 
 function decodeRows(shape: StateShape, bytes: Buffer, value: Buffer): readonly StoredRow[] {
   if (shape.by === 'table') return [{ key: keyText(bytes), value }]
   const { bucket, key } = parseEntryKey(noPrefix, bytes)
+  if (bucket === lastBucket) return []
   const json = (part: unknown): Buffer => Buffer.from(readableJson(part))
   if (shape.by === 'join') {
-    const { waiting } = parseState(value) as { readonly waiting: readonly { time: number; value: unknown }[] }
-    return waiting.map((record) => ({ key: joinKey(key), value: json(record.value), time: record.time }))
+    const { waiting } = parseState(value) as Chunk
+    return waiting.map((record) => ({ key: parseChunkKey(key).key, value: json(record.value), time: record.time }))
   }
   // For `every`, only bucket 0 holds rows. The other buckets only index due times.
   if (shape.by === 'every') return bucket === 0 ? [{ key, value: noPrefix, time: Number(String(value)) }] : []
@@ -70,7 +69,7 @@ function decodeRows(shape: StateShape, bytes: Buffer, value: Buffer): readonly S
     return [
       {
         key,
-        value: bufferOf(readableState(value)),
+        value: bufferOf(readableState(windowAggregate(value))),
         window: { start: windowGrid(windows).startOf(bucket), end: bucket },
       },
     ]

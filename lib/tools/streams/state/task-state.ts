@@ -199,7 +199,7 @@ class StoreState {
       const present = Array.from(entries.get(bucket) ?? []).flatMap(([key, value]) =>
         value === null ? [] : { bucket, key, value },
       )
-      result.push(...present.sort((a, b) => (a.key < b.key ? -1 : 1)))
+      for (const entry of present.sort((a, b) => (a.key < b.key ? -1 : 1))) result.push(entry)
       if (present.length === 0) this.#removeBucket(bucket)
       else this.#buckets.set(bucket, new Set(present.map(({ key }) => key)))
     }

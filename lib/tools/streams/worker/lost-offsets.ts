@@ -10,6 +10,7 @@ import type { Millis } from '../../../common/ids.ts'
 import { ProgramError } from '../core/failures.ts'
 import type { Plan } from '../core/types.ts'
 import { flushPath } from '../../../platform/durable-files.ts'
+import { versionTopics } from './internal-topics.ts'
 
 const requestMs: Millis = 30_000
 
@@ -25,7 +26,7 @@ interface Deployment {
  * may have other producers.
  */
 export async function noteFirstCommit(deployment: Deployment): Promise<void> {
-  if (deployment.plan.topics.length > 0) return
+  if (deployment.plan.topics.length > versionTopics(deployment.plan).length) return
   // All processes of the program share this file, so it is written in place.
   await writeFile(noteFile(deployment), inputIds(deployment))
   await flushPath(noteFile(deployment))

@@ -11,7 +11,7 @@ import type { Plan } from '../core/types.ts'
 import { internalTopic, planOf } from '../plan.ts'
 import { StateDatabase } from '../state/state-database.ts'
 import { PartitionsAddedError, checkTables, taskCount } from './added-partitions.ts'
-import { createInternalTopics } from './internal-topics.ts'
+import { prepareTopics } from './internal-topics.ts'
 import { inputSchemaLoading } from './schemas.ts'
 import { Standbys } from './standbys.ts'
 import { collectShapes, compareShapes, lastShapes, type StateShapes } from './state-shapes.ts'
@@ -29,6 +29,8 @@ export interface RunSettings {
   readonly hasStandbys: boolean
   /** Prints a status message for the user. */
   readonly say: (text: string) => void
+  /** Prints a warning about dropped records. The default is `say`. */
+  readonly warn?: (text: string) => void
   /** Called with each error that is retried. */
   readonly onRetry: (error: Error) => void
   /** Stops the program gracefully, after a final commit. */
@@ -61,16 +63,15 @@ async function createStateFolder(folder: string): Promise<void> {
 
 /** Runs the program with one plan. Throws PartitionsAddedError when the plan has to be rebuilt. */
 async function runPlan(graph: Graph, settings: RunSettings): Promise<void> {
-  const { stateFolder, hasStandbys, say, onRetry, signal } = settings
+  const { stateFolder, hasStandbys, say, warn = say, onRetry, signal } = settings
   const { options, deps: clusterDeps } = settings.cluster
   const connect = (): Cluster => new Cluster({ ...options, allowAutoTopicCreation: true }, clusterDeps)
   const [cluster, changelogCluster] = [connect(), connect()]
   const { clock, random } = cluster.deps
   let database: StateDatabase | undefined
   try {
-    const plan = await planIn(cluster, graph)
-    const folder = join(stateFolder, plan.program)
-    const { isTransactional } = await prepare(cluster, plan, folder, say)
+    const folder = join(stateFolder, graph.name)
+    const { plan, isTransactional } = await prepare(cluster, await planIn(cluster, graph), folder, settings)
     await createStateFolder(stateFolder)
     database = await StateDatabase.openFree(folder, clock, random)
     const changelogs = new ChangelogReader(
@@ -92,6 +93,7 @@ async function runPlan(graph: Graph, settings: RunSettings): Promise<void> {
     const worker = new Worker({
       ...deps,
       isTransactional,
+      warn,
       onRetry,
       onCommit: () => (noted ??= noteFirstCommit({ plan, cluster, folder })),
       onEnd: () => {
@@ -129,17 +131,17 @@ async function prepare(
   cluster: Cluster,
   plan: Plan,
   folder: string,
-  say: RunSettings['say'],
-): Promise<{ readonly isTransactional: boolean }> {
+  { say, warn = say }: RunSettings,
+): Promise<{ readonly plan: Plan; readonly isTransactional: boolean }> {
   const committed = await fetchNotes(cluster, plan.program, requestMs)
   checkTables(plan, committed)
   if (committed.length === 0) await requireFirstRun({ plan, cluster, folder })
   for (const message of stateMessages(plan, lastShapes(committed), cluster.deps.clock.now())) say(message)
-  await createInternalTopics(cluster, plan.topics)
+  const prepared = await prepareTopics(cluster, plan, warn)
   const isTransactional = await cluster.retry(requestMs, () => hasTransactions(cluster))
   if (!isTransactional)
     say('This cluster does not support transactions, so some records may be processed twice after a failure.')
-  return { isTransactional }
+  return { plan: prepared, isTransactional }
 }
 
 /** Yields the startup messages about the program's state. Throws ProgramError if the state is incompatible. */

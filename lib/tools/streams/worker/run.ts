@@ -16,7 +16,7 @@ export interface RunOptions extends Partial<ClientOptions> {
    * Keeps standby replicas of the state of other processes' tasks, so that this process can take them over immediately.
    */
   readonly standby?: boolean
-  /** Called with status messages, for example when tasks start. */
+  /** Called with status messages, and with warnings about dropped records, which otherwise go to `console.warn`. */
   readonly onMessage?: (text: string) => void
   /** Called with each error that is retried. */
   readonly onRetry?: (error: Error) => void
@@ -36,6 +36,7 @@ export async function runProgram(graph: Graph, options: RunOptions = {}): Promis
         stateFolder: stateDir,
         hasStandbys: standby,
         say: onMessage,
+        warn: options.onMessage ?? ((text) => console.warn(`${graph.name}: ${text}`)),
         onRetry,
         signal: ended.signal,
       }),

@@ -1,12 +1,13 @@
 /** A running task: the core task, its state, and the progress of its inputs. */
 import { setImmediate } from 'node:timers/promises'
-import type { Millis, Offset } from '../../../common/ids.ts'
+import type { Millis, Offset, Timestamp } from '../../../common/ids.ts'
 import type { NewOffset } from '../../../client/admin/group-offsets.ts'
 import type { Assignment } from '../../../client/consumer/position.ts'
 import type { RecordStream } from '../../../client/consumer/fetched-batches.ts'
 import type { NamedPartition } from '../../../client/topic-partition.ts'
 import type { LeaderEpochs } from '../../../client/consumer/leader-epochs.ts'
 import type { OutputRecord, Subtopology, Task } from '../core/types.ts'
+import type { Warning } from '../core/warnings.ts'
 import type { StoreChanges, TaskState } from '../state/task-state.ts'
 import { formatNotes, type TaskCounts, type TaskNotes } from './task-notes.ts'
 
@@ -16,6 +17,7 @@ export interface TaskCommit {
   readonly records: Iterable<OutputRecord>
   readonly changes: readonly StoreChanges[]
   readonly positions: readonly NewOffset[]
+  readonly warnings: readonly Warning[]
 }
 
 /** The read progress of one input. */
@@ -25,9 +27,11 @@ interface InputProgress {
   nextOffset: Offset
   /** The offset returned by the last `take`. */
   takenOffset: Offset
-  highWatermark: Offset
+  /** The highest known end of the partition. */
+  endOffset: Offset
   /** The monotonic time at which records last arrived. */
   receivedAt: Millis
+  readonly skipOffsets: readonly Offset[]
 }
 
 /** The starting position of an input. */
@@ -53,7 +57,9 @@ export class RunningTask {
   readonly #task: Task
   readonly #state: TaskState
   readonly #progress: ReadonlyMap<string, InputProgress>
-  #advancedAt: Millis = -Infinity
+  readonly #startedAt: Millis
+  /** The difference between the wall clock and the monotonic clock. */
+  readonly #clockOffsetMs: Millis
   readonly #startedWith: string
   #counts: TaskCounts = { late: 0, unmatched: 0, failed: 0 }
 
@@ -64,10 +70,11 @@ export class RunningTask {
     readonly state: TaskState
     readonly inputs: readonly InputStart[]
     readonly now: Millis
+    readonly wallClock: Timestamp
     /** The program's `StartedWith` as JSON, which is committed in the offset metadata. */
     readonly startedWith: string
   }) {
-    const { part, partition, task, state, inputs, now, startedWith } = options
+    const { part, partition, task, state, inputs, now, wallClock, startedWith } = options
     this.part = part
     this.partition = partition
     this.inputs = inputs.map(({ topic, offset, epochs }) => ({ topic, partition, offset, epochs }))
@@ -76,13 +83,24 @@ export class RunningTask {
     this.#task = task
     this.#state = state
     this.#startedWith = startedWith
+    this.#startedAt = now
+    this.#clockOffsetMs = wallClock - now
     const progress = new Map<string, InputProgress>()
     for (const { topic, offset, epochs, end, notes } of inputs) {
       const isInternal = part.inputs.some((input) => input.topic === topic && input.kind === 'repartition')
-      const read = { nextOffset: offset, takenOffset: offset, highWatermark: end, receivedAt: now }
-      progress.set(topic, { isInternal, epochs, ...read })
+      const { skipOffsets = [] } = notes ?? {}
+      for (const skipped of skipOffsets) task.skip(topic, skipped)
+      // Version 0.6 did not commit this time, but its stream time followed the wall clock while the input was quiet.
+      const receivedAt = Math.min(wallClock, notes?.receivedAt ?? (task.highestTime > 0 ? task.highestTime : wallClock))
+      const read = {
+        nextOffset: offset,
+        takenOffset: offset,
+        endOffset: end,
+        receivedAt: receivedAt - this.#clockOffsetMs,
+      }
+      progress.set(topic, { isInternal, epochs, skipOffsets, ...read })
       if (notes !== undefined) this.#count(notes)
-      if (offset >= end) task.add({ topic, records: [], count: 0, nextOffset: offset, highWatermark: offset })
+      if (offset >= end) task.add({ topic, records: [], count: 0, nextOffset: offset, endOffset: offset })
     }
     this.#progress = progress
   }
@@ -93,13 +111,13 @@ export class RunningTask {
   }
 
   add(batch: RecordStream, now: Millis): void {
-    const { topic, count, nextOffset, highWatermark } = batch
+    const { topic, count, nextOffset, endOffset } = batch
     const input = this.#progress.get(topic)
     if (input === undefined || nextOffset <= input.nextOffset) return
     input.nextOffset = nextOffset
-    input.highWatermark = highWatermark
+    input.endOffset = Math.max(input.endOffset, endOffset)
     if (count > 0) input.receivedAt = now
-    this.#task.add(batch)
+    this.#task.add({ topic, records: batch.records, count, nextOffset, endOffset: input.endOffset })
   }
 
   /**
@@ -107,15 +125,15 @@ export class RunningTask {
    */
   expect({ topic, nextOffset }: RecordStream): void {
     const input = this.#progress.get(topic)
-    if (input !== undefined) input.highWatermark = Math.max(input.highWatermark, nextOffset)
+    if (input !== undefined) input.endOffset = Math.max(input.endOffset, nextOffset)
   }
 
   /** Notes that an input has records up to offset `end`. */
   reaches(topic: string, end: Offset): void {
     const input = this.#progress.get(topic)
-    if (input === undefined || end <= input.highWatermark) return
-    input.highWatermark = end
-    this.#task.add({ topic, records: [], count: 0, nextOffset: input.nextOffset, highWatermark: end })
+    if (input === undefined || end <= input.endOffset) return
+    input.endOffset = end
+    this.#task.add({ topic, records: [], count: 0, nextOffset: input.nextOffset, endOffset: end })
   }
 
   /** Rewinds an input whose log was truncated to `offset`. */
@@ -123,8 +141,8 @@ export class RunningTask {
     const input = this.#progress.get(topic)
     if (input === undefined) return
     input.nextOffset = offset
-    input.highWatermark = offset
-    this.#task.add({ topic, records: [], count: 0, nextOffset: offset, highWatermark: offset })
+    input.endOffset = offset
+    this.#task.add({ topic, records: [], count: 0, nextOffset: offset, endOffset: offset })
   }
 
   /** Returns whether a topic is a repartition topic, from which processed records can be deleted. */
@@ -150,26 +168,39 @@ export class RunningTask {
     this.loading = Promise.all([this.#state.loaded(), setImmediate()]).then(() => go(), go)
   }
 
-  /** Advances stream time with the wall clock if all inputs are caught up and have been idle for `idleAfterMs`. */
-  advance(idleAfterMs: Millis, now: Millis, wallClock: number): boolean {
-    let lastReceivedAt = -Infinity
-    for (const { isInternal, nextOffset, highWatermark, receivedAt } of this.#progress.values()) {
-      if (nextOffset < highWatermark) return false
-      if (!isInternal) lastReceivedAt = Math.max(lastReceivedAt, receivedAt)
-    }
-    const quietMs = now - lastReceivedAt
-    // Advance less often the longer the input is idle, because each advance writes time markers downstream.
-    if (quietMs < idleAfterMs || now - this.#advancedAt < quietMs / 20) return false
-    this.#advancedAt = now
-    this.#task.advance(wallClock - idleAfterMs)
-    return true
+  /** The monotonic time at which the task started, or last received a record from a source topic. */
+  get activeAt(): Millis {
+    const sources = [...this.#progress.values()].filter(({ isInternal }) => !isInternal)
+    return Math.max(this.#startedAt, ...sources.map(({ receivedAt }) => receivedAt))
+  }
+
+  /** Returns the source partitions that seem to be caught up, and have delivered no record since this time. */
+  quietSince(time: Millis): readonly NamedPartition[] {
+    return [...this.#progress].flatMap(([topic, { isInternal, nextOffset, endOffset, receivedAt }]) =>
+      isInternal || nextOffset < endOffset || receivedAt > time ? [] : { topic, partition: this.partition },
+    )
+  }
+
+  /** Reports the inputs as quiet that have reached the end offsets which were requested at `requestedAt`. */
+  reportQuiet(
+    endOf: (partition: NamedPartition) => Offset | undefined,
+    requestedAt: Millis,
+    idleAfterMs: Millis,
+  ): void {
+    // The time before a restart counts only after one idle timeout, because the producers may be restarting as well.
+    const runningMs = requestedAt - this.#startedAt
+    this.#task.quiet((topic) => {
+      const [input, end] = [this.#progress.get(topic), endOf({ topic, partition: this.partition })]
+      if (input === undefined || end === undefined || input.nextOffset < end) return undefined
+      return Math.max(0, Math.min(requestedAt - input.receivedAt, runningMs < idleAfterMs ? runningMs : Infinity))
+    })
   }
 
   /**
    * Returns the work to commit since the last call, or undefined if there is none. Must not be called while `loading`.
    */
   take(): TaskCommit | undefined {
-    const { records, positions, ...counts } = this.#task.take()
+    const { records, positions, warnings, ...counts } = this.#task.take()
     this.#count(counts)
     const changes = this.#state.take()
     let hasMoved = records.sizeBytes > 0 || changes.length > 0
@@ -177,16 +208,21 @@ export class RunningTask {
       const input = this.#progress.get(topic)
       hasMoved ||= input?.takenOffset !== nextOffset
       if (input !== undefined) input.takenOffset = nextOffset
-      const { partitions } = this.part
+      const ofInput = {
+        partitions: this.part.partitions,
+        metadata,
+        receivedAt: input?.isInternal === false ? input.receivedAt + this.#clockOffsetMs : undefined,
+        skipOffsets: input?.skipOffsets.filter((offset) => offset >= nextOffset) ?? [],
+      }
       // Task-level metadata is committed only with the task's first input.
       const notes =
         index === 0
-          ? formatNotes({ ...this.#counts, partitions, metadata }, this.#startedWith)
-          : formatNotes({ late: 0, unmatched: 0, failed: 0, partitions, metadata }, undefined)
+          ? formatNotes({ ...this.#counts, ...ofInput }, this.#startedWith)
+          : formatNotes({ late: 0, unmatched: 0, failed: 0, ...ofInput }, undefined)
       const leaderEpoch = input?.epochs.before(nextOffset) ?? -1
       return { topic, partition: this.partition, offset: nextOffset, leaderEpoch, metadata: notes }
     })
-    return hasMoved ? { task: this, records, changes, positions: offsets } : undefined
+    return hasMoved ? { task: this, records, changes, positions: offsets, warnings } : undefined
   }
 
   #count({ late, unmatched, failed }: TaskCounts): void {

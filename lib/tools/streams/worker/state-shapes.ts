@@ -9,11 +9,13 @@ import type { Plan } from '../core/types.ts'
 import { ProgramError } from '../core/failures.ts'
 
 /** The operator that owns a store, and the parameters that determine the store's format. */
-export type StateShape =
-  | { readonly by: 'table'; readonly topic: string }
-  | { readonly by: AggregationKind; readonly windows?: WindowKind }
-  | { readonly by: 'join'; readonly withinMs: number }
-  | { readonly by: 'every' }
+export type StateShape = Pick<Step, 'signature'> &
+  (
+    | { readonly by: 'table'; readonly topic: string }
+    | { readonly by: AggregationKind; readonly windows?: WindowKind }
+    | { readonly by: 'join'; readonly withinMs: number }
+    | { readonly by: 'every' }
+  )
 
 /** State shapes keyed by store name. */
 export type StateShapes = Readonly<Record<string, StateShape>>
@@ -21,21 +23,26 @@ export type StateShapes = Readonly<Record<string, StateShape>>
 /** Returns the shapes of all stores of a program. */
 export function collectShapes({ parts }: Plan): StateShapes {
   const steps = parts.flatMap(({ graph }) => graph)
-  return Object.fromEntries(steps.flatMap((step) => shapeOf(step) ?? []))
+  return Object.fromEntries(
+    steps.flatMap((step) => {
+      const [shape, { name, signature }] = [shapeOf(step), step]
+      return shape === undefined ? [] : [[name, signature === undefined ? shape : { ...shape, signature }]]
+    }),
+  )
 }
 
-function shapeOf(step: Step): readonly (readonly [string, StateShape])[] | undefined {
+function shapeOf(step: Step): StateShape | undefined {
   switch (step.kind) {
     case 'table':
-      return [[step.name, { by: 'table', topic: step.topic }]]
+      return { by: 'table', topic: step.topic }
     case 'aggregate':
-      return [[step.name, { by: step.operator }]]
+      return { by: step.operator }
     case 'window':
-      return [[step.name, { by: step.operator, windows: step.windows }]]
+      return { by: step.operator, windows: step.windows }
     case 'joinWithin':
-      return [[step.name, { by: 'join', withinMs: step.withinMs }]]
+      return { by: 'join', withinMs: step.withinMs }
     case 'every':
-      return [[step.name, { by: 'every' }]]
+      return { by: 'every' }
     default:
       return undefined
   }
@@ -70,7 +77,15 @@ export function compareShapes(plan: Plan, before: StateShapes): readonly string[
     if (last === undefined) {
       if (shape.by !== 'table')
         messages.push(`State "${name}" is new. It starts empty and includes only records processed from now on.`)
-    } else if (layoutOf(last) !== layoutOf(shape))
+    } else if (last.signature !== shape.signature)
+      throw new ProgramError(
+        `State "${name}" was created by a query with other keys or aggregates. Restore the query, or start over with "samsa stream reset".`,
+      )
+    else if (last.by === 'table' && shape.by === 'table' && last.topic !== shape.topic)
+      throw new ProgramError(
+        `Table "${name}" was read from topic "${last.topic}", and would now be read from "${shape.topic}". To change "repartition", start over with "samsa stream reset".`,
+      )
+    else if (layoutOf(last) !== layoutOf(shape))
       throw new ProgramError(
         `State "${name}" was created by ${describeShape(last)} and is incompatible with ${describeShape(shape)}. Rename the operator, or start over with "samsa stream reset".`,
       )

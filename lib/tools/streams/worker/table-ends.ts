@@ -39,14 +39,18 @@ export class TableEnds {
     this.#deps = deps
   }
 
-  /** Holds a batch. If a promise is returned, the caller must await it before passing the next batch. */
+  /** Holds a batch. If a promise is returned, the caller must await it or pause the batch's partition. */
   hold(task: RunningTask, batch: RecordStream): Promise<void> | undefined {
     task.expect(batch)
     this.#held.push({ task, batch })
     this.#requesting ??= this.#requestEnds()
       .catch((error: unknown) => this.#deps.onFailure(error))
       .finally(() => (this.#requesting = undefined))
-    return this.#held.length > maxHeld ? this.#requesting : undefined
+    return this.isFull ? this.#requesting : undefined
+  }
+
+  get isFull(): boolean {
+    return this.#held.length > maxHeld
   }
 
   /** Discards the held batches when the tasks are closed. */

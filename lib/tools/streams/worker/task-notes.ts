@@ -2,7 +2,7 @@
 import { committedOffsets } from '../../../client/admin/group-offsets.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { GroupCoordinator } from '../../../client/group-coordinator.ts'
-import type { Millis, Offset } from '../../../common/ids.ts'
+import type { Millis, Offset, Timestamp } from '../../../common/ids.ts'
 import type { StartedWith } from './state-shapes.ts'
 import { retainMarker } from '../../../common/retained-offsets.ts'
 
@@ -12,7 +12,7 @@ export interface TaskCounts {
   readonly late: number
   /** Records for which a join found no match. */
   readonly unmatched: number
-  /** Records that were sent to the dead-letter topic. */
+  /** Records that were sent to the dead-letter topic, or skipped on request. */
   readonly failed: number
 }
 
@@ -22,6 +22,10 @@ export interface TaskNotes extends TaskCounts {
   readonly partitions: number
   /** The core task's own metadata, which holds its stream time. */
   readonly metadata: string
+  /** The wall-clock time at which the partition last delivered a record, so that idleness continues after a restart. */
+  readonly receivedAt?: Timestamp | undefined
+  /** The offsets that `samsa stream skip` has named, and that the program has not passed yet. */
+  readonly skipOffsets?: readonly Offset[]
   /**
    * The state shapes of the whole program. They are stored with one input of each task, and are otherwise undefined.
    */
@@ -46,23 +50,32 @@ export function hasRoomFor(state: StartedWith, times: number): boolean {
 
 /** Serializes the metadata of an offset. `state` is a `StartedWith` as JSON. */
 export function formatNotes(notes: Omit<TaskNotes, 'state'>, state: string | undefined): string {
-  const { late, unmatched, failed, partitions, metadata } = notes
-  const text = `${late} ${failed} ${partitions} ${metadata} ${retainMarker}${unmatched === 0 ? '' : ` unmatched=${unmatched}`}`
-  // Earlier versions parse the marker, `unmatched=` and `operators=` as times in the far future, and ignore them.
+  const { late, unmatched, failed, partitions, metadata, receivedAt, skipOffsets = [] } = notes
+  const text = [
+    `${late} ${failed} ${partitions} ${metadata} ${retainMarker}`,
+    ...(receivedAt === undefined ? [] : [`receivedAt=${Math.floor(receivedAt)}`]),
+    ...(skipOffsets.length === 0 ? [] : [`skipOffsets=${skipOffsets.join()}`]),
+    ...(unmatched === 0 ? [] : [`unmatched=${unmatched}`]),
+  ].join(' ')
+  // Earlier versions parse the marker and the named fields as times in the far future, and ignore them.
   const all = state === undefined ? text : `${text} operators=${state}`
   return Buffer.byteLength(all) > maxLength ? text : all
 }
 
 /** Parses offset metadata. Metadata from another source, such as an offset reset, yields zero counts. */
 export function parseNotes(text: string): TaskNotes {
-  const [, late = 0, failed = 0, partitions = 0, metadata = '', unmatched = 0, state] =
-    /^(\d+) (\d+) (\d+) (.*?)(?: unmatched=(\d+))?(?: operators=(\{.*\}))?$/s.exec(text) ?? []
+  const [, late = 0, failed = 0, partitions = 0, metadata = '', receivedAt, skipOffsets, unmatched = 0, state] =
+    /^(\d+) (\d+) (\d+) (.*?)(?: receivedAt=(\d+))?(?: skipOffsets=([\d,]+))?(?: unmatched=(\d+))?(?: operators=(\{.*\}))?$/s.exec(
+      text,
+    ) ?? []
   return {
     late: Number(late),
     unmatched: Number(unmatched),
     failed: Number(failed),
     partitions: Number(partitions),
     metadata: metadata.replace(` ${retainMarker}`, ''),
+    ...(receivedAt !== undefined && { receivedAt: Number(receivedAt) }),
+    ...(skipOffsets !== undefined && { skipOffsets: skipOffsets.split(',').map(Number) }),
     state: state === undefined ? undefined : (JSON.parse(state) as StartedWith),
   }
 }
@@ -80,4 +93,9 @@ export async function fetchNotes(
     offset,
     ...parseNotes(metadata),
   }))
+}
+
+/** Returns whether a stream program wrote this offset metadata. */
+export function isProgramNotes(text: string): boolean {
+  return /^\d+ \d+ \d+ /.test(text)
 }

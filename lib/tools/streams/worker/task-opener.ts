@@ -90,8 +90,8 @@ export class TaskOpener {
       notes === undefined ? [] : { topic, partition, nextOffset: offset, metadata: notes.metadata },
     )
     const task = new SubtopologyTask(plan, part, partition, state, committed)
-    const now = cluster.deps.clock.monotonic()
-    return new RunningTask({ part, partition, task, state, inputs, now, startedWith: this.#startedWith })
+    const [now, wallClock] = [cluster.deps.clock.monotonic(), cluster.deps.clock.now()]
+    return new RunningTask({ part, partition, task, state, inputs, now, wallClock, startedWith: this.#startedWith })
   }
 
   /** Returns the starting offset and the current end offset of each input. */

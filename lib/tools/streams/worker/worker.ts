@@ -5,7 +5,7 @@
  */
 import { setImmediate } from 'node:timers/promises'
 import type { Millis } from '../../../common/ids.ts'
-import { earliestTimestamp, latestTimestamp, listOffsets } from '../../../client/admin/offsets.ts'
+import { earliestTimestamp, listOffsets } from '../../../client/admin/offsets.ts'
 import type { Truncation } from '../../../client/api/records.ts'
 import { Fetcher } from '../../../client/consumer/fetcher.ts'
 import { truncationText } from '../../../client/consumer/consumer-options.ts'
@@ -14,10 +14,13 @@ import type { RecordStream } from '../../../client/consumer/fetched-batches.ts'
 import type { Assignment } from '../../../client/consumer/position.ts'
 import { ResponseError, KafkaError, shouldRetry } from '../../../client/errors.ts'
 import { type NamedPartition, partitionKey } from '../../../client/topic-partition.ts'
+import { WarningLog } from '../core/warnings.ts'
 import { PartitionsAddedError, checkInputs, taskCount } from './added-partitions.ts'
 import { Committer } from './committer.ts'
+import { QuietInputs } from './quiet-inputs.ts'
 import type { RunningTask } from './running-task.ts'
 import { inputSchemaLoading } from './schemas.ts'
+import { TableCopies } from './table-copies.ts'
 import { TableEnds } from './table-ends.ts'
 import { taskAssignor } from './task-assignor.ts'
 import { TaskOpener, type TaskDeps } from './task-opener.ts'
@@ -27,6 +30,8 @@ export interface WorkerDeps extends TaskDeps {
   readonly isTransactional: boolean
   /** Called with each error that is retried. */
   readonly onRetry: (error: Error) => void
+  /** Reports records that were dropped. */
+  readonly warn: (text: string) => void
   /** Called when the assigned tasks have started. */
   readonly onStart: (tasks: readonly RunningTask[]) => void
   /** Awaited after each commit. */
@@ -46,7 +51,7 @@ const maxQueuedRecords = 20_000
 const tableEndsMs: Millis = 5
 /** The maximum processing time before yielding to the event loop. */
 const turnMs: Millis = 10
-/** The interval at which idle tasks may advance their time with the wall clock. */
+/** The interval at which quiet inputs and added partitions are detected. */
 const clockMs: Millis = 1000
 const requestMs: Millis = 30_000
 const retryMs: Millis = 500
@@ -62,6 +67,8 @@ export class Worker {
   readonly #committer: Committer
   readonly #consumer: Fetcher
   readonly #tableEnds: TableEnds
+  readonly #tableCopies: TableCopies
+  readonly #warnings = new WarningLog()
   #members: GroupConsumer | undefined
   #tasks: readonly RunningTask[] = []
   /** The tasks, keyed by input partition. */
@@ -78,12 +85,10 @@ export class Worker {
     this.#deps = deps
     this.#opener = new TaskOpener(deps)
     this.#committer = new Committer(deps)
+    this.#tableCopies = new TableCopies(deps.cluster, deps.plan, () => this.#isClosed)
     this.#tableEnds = new TableEnds({
       pause: () => deps.cluster.delay(tableEndsMs),
-      endsOf: (tables) => {
-        const queries = tables.map((table) => ({ ...table, timestamp: latestTimestamp }))
-        return listOffsets(deps.cluster, queries, requestMs, 'readCommitted')
-      },
+      endsOf: (tables) => this.#tableCopies.endsOf(tables),
       release: (task, batch) => {
         if (this.#byInput.get(partitionKey(batch)) === task) this.#add(task, batch)
       },
@@ -114,6 +119,7 @@ export class Worker {
     } finally {
       await this.close()
       await members.catch(() => undefined)
+      for (const text of this.#warnings.due(Infinity)) this.#deps.warn(text)
     }
     if (this.#failure !== undefined) throw this.#failure
   }
@@ -191,7 +197,7 @@ export class Worker {
       if (task === undefined) continue
       if (task.joinedTables.length === 0 || task.joinedTables.some(({ topic }) => topic === batch.topic))
         this.#add(task, batch)
-      else await this.#tableEnds.hold(task, batch)
+      else await this.#hold(task, batch)
       if (this.#now() - turnAt > turnMs) {
         await setImmediate()
         turnAt = this.#now()
@@ -200,12 +206,22 @@ export class Worker {
     }
   }
 
+  async #hold(task: RunningTask, batch: RecordStream): Promise<void> {
+    const room = this.#tableEnds.hold(task, batch)
+    // The held batches may be waiting for rows that this process has to read and copy first.
+    if (room !== undefined && this.#tableCopies.hasAny) this.#pause(batch)
+    else await room
+  }
+
   #add(task: RunningTask, batch: RecordStream): void {
     task.add(batch, this.#now())
     this.#process(task)
-    if (task.waiting(batch.topic) <= maxQueuedRecords) return
-    this.#consumer.pause(batch)
-    this.#paused.add(partitionKey(batch))
+    if (task.waiting(batch.topic) > maxQueuedRecords) this.#pause(batch)
+  }
+
+  #pause(partition: NamedPartition): void {
+    this.#consumer.pause(partition)
+    this.#paused.add(partitionKey(partition))
   }
 
   #process(task: RunningTask): void {
@@ -216,7 +232,7 @@ export class Worker {
         if (error === undefined) this.#process(task)
         else this.fail(error)
       })
-      if (this.#paused.size === 0) return
+      if (this.#paused.size === 0 || (this.#tableEnds.isFull && task.joinedTables.length > 0)) return
       for (const input of task.inputs)
         if (task.waiting(input.topic) <= maxQueuedRecords / 2 && this.#paused.delete(partitionKey(input)))
           this.#consumer.resume(input)
@@ -225,25 +241,28 @@ export class Worker {
     }
   }
 
+  #processAll(): void {
+    if (!this.#isClosed) for (const task of this.#tasks) this.#process(task)
+  }
+
   #changedBytes(): number {
     return this.#tasks.reduce((sum, { changedBytes }) => sum + changedBytes, 0)
   }
 
   async #keepCommitting(): Promise<void> {
     const { cluster, plan, onRetry } = this.#deps
+    const quietInputs = new QuietInputs(cluster, plan)
     let clockAt = this.#now()
     while (!this.#isClosed) {
       const startedAt = this.#now()
       await this.#commit()
+      for (const text of this.#warnings.due(this.#now())) this.#deps.warn(text)
       const tookMs = this.#now() - startedAt
       // Wait longer after a slow commit, so that a busy cluster gets fewer and larger transactions.
       await cluster.delay(Math.max(1, tookMs, commitMs - tookMs))
       if (this.#now() - clockAt < clockMs) continue
       clockAt = this.#now()
-      const { idleAfterMs } = plan
-      if (idleAfterMs !== undefined)
-        for (const task of this.#tasks)
-          if (task.advance(idleAfterMs, clockAt, cluster.deps.clock.now())) this.#process(task)
+      void quietInputs.report(this.#tasks).then(() => this.#processAll(), onRetry)
       void this.#committer.cleanUp(this.#tasks).catch(onRetry)
       await checkInputs(cluster, plan).catch((error: unknown) => {
         if (error instanceof PartitionsAddedError) this.fail(error)
@@ -262,10 +281,12 @@ export class Worker {
       while (this.#tasks.some(({ loading }) => loading !== undefined))
         for (const { loading } of this.#tasks) await loading
       const member = this.#members?.membership
-      if (member === undefined) return
+      // A task that has failed may have stopped halfway through closing a window.
+      if (member === undefined || this.#failure !== undefined) return
       const taken = this.#tasks.flatMap((task) => task.take() ?? [])
       if (taken.length === 0) return
       await this.#committer.commit(taken, member)
+      for (const { warnings } of taken) this.#warnings.add(warnings)
       await this.#deps.onCommit()
       this.#failures = 0
     } catch (error) {
@@ -341,6 +362,10 @@ export class Worker {
       this.#deps.onRetry(
         new ResponseError('OFFSET_OUT_OF_RANGE', '', `${where} continues at offset ${first} instead of ${offset}.`),
       )
+      if (first > offset)
+        this.#deps.warn(
+          `Warning: offsets ${offset} to ${first - 1} of ${topic}/${partition} were deleted before they were processed. To prevent that, increase the topic's retention.`,
+        )
       if (this.#byInput.has(partitionKey({ topic, partition })))
         this.#consumer.assign([{ topic, partition, offset: first, ...rest }])
     } catch (error) {
