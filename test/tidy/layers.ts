@@ -189,14 +189,10 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/common/topic-names.ts',
     'lib/common/traffic.ts',
   ],
-  'lib/tools/sql': [
-    'lib/common',
-    'lib/sql',
-    'lib/tools/streams/core/graph.ts',
-    'lib/tools/streams/core/window-grid.ts',
-    'lib/tools/streams/core/windows.ts',
-  ],
+  'lib/tools/sql': ['lib/common', 'lib/sql', 'lib/tools/streams/core', 'lib/tools/streams/plan.ts'],
   'lib/tools/streams': [
+    'lib/sql/syntax.ts',
+    'lib/tools/sql/continuous/persistent.ts', // `sql()` creates programs from statements
     'lib/common',
     'lib/client',
     'lib/protocol/murmur2.ts',
@@ -371,6 +367,7 @@ export const packageHomes: Readonly<Record<string, readonly string[]>> = {
   'http-proxy-agent': ['lib/tools/backup/stores'],
   'https-proxy-agent': ['lib/tools/backup/stores'],
   'proxy-from-env': ['lib/tools/backup/stores'],
+  '@duckdb/node-api': ['lib/tools/cli/sql'],
   'cross-spawn': ['lib/platform'],
   level: ['storage'],
   'memory-level': ['storage'],

@@ -23,5 +23,6 @@ export {
   type Windowed,
   type Windows,
 } from './program.ts'
+export { sql, type SqlOptions } from './sql.ts'
 export type { RunOptions } from './worker/run.ts'
 export { type AnyFields, type SendOptions, type Trial, trial, type TrialOptions, type TrialRecord } from './trial.ts'

@@ -5,7 +5,8 @@
 import type { Codec, Decoder } from '../../client/api/codecs.ts'
 import { parseTime } from '../../common/time-text.ts'
 import { partitionForKey } from '../../protocol/murmur2.ts'
-import { keyBytes, keyText } from './core/keys.ts'
+import { keyBytes, keyText } from '../../common/key-text.ts'
+import type { Step } from './core/graph.ts'
 import { MemoryState } from './core/memory-state.ts'
 import { ReversibleState } from './core/reversible-state.ts'
 import { RowsAhead } from './core/rows-ahead.ts'
@@ -54,8 +55,8 @@ export interface TrialRecord<V> {
   readonly headers: Readonly<Record<string, string>>
 }
 
-/** Creates a test driver that runs a program in memory, without a cluster. */
-export function trial(program: Program, options: TrialOptions = {}): Trial {
+/** Creates a test driver that runs a program, or several that share their topics, in memory. */
+export function trial(program: Program | readonly Program[], options: TrialOptions = {}): Trial {
   return new Trial(program, options)
 }
 
@@ -63,8 +64,8 @@ const defaultPartitions = 3
 
 /** A test driver that runs a program on in-memory topics with a simulated clock. */
 export class Trial {
-  readonly #program: Program
-  readonly #plan: Plan
+  readonly #steps: readonly Step[]
+  readonly #plans: readonly Plan[]
   readonly #partitions: (topic: string) => number
   readonly #topics = new Map<string, InputRecord[][]>()
   readonly #tasks: RunningTask[]
@@ -78,20 +79,26 @@ export class Trial {
   #unmatched = 0
   #failed = 0
 
-  constructor(program: Program, { partitions = defaultPartitions, start = '2026-01-01' }: TrialOptions) {
-    this.#program = program
+  constructor(
+    program: Program | readonly Program[],
+    { partitions = defaultPartitions, start = '2026-01-01' }: TrialOptions,
+  ) {
+    const graphs = [program].flat().map(({ graph }) => graph)
+    this.#steps = graphs.flatMap(({ steps }) => steps)
     const countOf = (topic: string): number =>
       typeof partitions === 'number' ? partitions : (partitions[topic] ?? defaultPartitions)
-    this.#plan = planOf(program.graph, countOf)
-    const internal = new Map(this.#plan.topics.map((topic) => [topic.name, topic.partitions]))
+    this.#plans = graphs.map((graph) => planOf(graph, countOf))
+    const internal = new Map(this.#plans.flatMap(({ topics }) => topics).map((topic) => [topic.name, topic.partitions]))
     this.#partitions = (topic) => internal.get(topic) ?? countOf(topic)
     this.#clock = toEventTime(new Date(start), 'The option "start"')
     // As in a worker, the rows of repartitioned tables are copied before records are joined with them.
-    const copied = new Set(tableCopies(program.graph.steps).values())
+    const copied = new Set(tableCopies(this.#steps).values())
     const rank = ({ inputs }: Subtopology): number => (inputs.some(({ topic }) => copied.has(topic)) ? 0 : 1)
-    const parts = [...this.#plan.parts].sort((a, b) => rank(a) - rank(b))
-    this.#tasks = parts.flatMap((part) =>
-      Array.from({ length: part.partitions }, (_, partition) => new RunningTask(this.#plan, part, partition)),
+    const parts = this.#plans.flatMap((plan) =>
+      [...plan.parts].sort((a, b) => rank(a) - rank(b)).map((part) => ({ plan, part })),
+    )
+    this.#tasks = parts.flatMap(({ plan, part }) =>
+      Array.from({ length: part.partitions }, (_, partition) => new RunningTask(plan, part, partition)),
     )
   }
 
@@ -117,9 +124,7 @@ export class Trial {
 
   /** Sends a record to one of the program's input topics. For a table, a null value deletes the row. */
   send(topic: string, value: unknown, { key, at, partition }: SendOptions = {}): void {
-    const input = this.#program.graph.steps.find(
-      (step) => (step.kind === 'stream' || step.kind === 'table') && step.topic === topic,
-    )
+    const input = this.#steps.find((step) => (step.kind === 'stream' || step.kind === 'table') && step.topic === topic)
     if (input === undefined) throw new Error(`The program does not read "${topic}".`)
     const timestamp = at === undefined ? this.#clock : this.#timeOf(at)
     this.#clock = Math.max(this.#clock, timestamp)
@@ -141,9 +146,10 @@ export class Trial {
   /** Processes all pending input, then returns all records of a topic, ordered by partition and offset. */
   read<V = AnyFields>(topic: string): TrialRecord<V>[] {
     this.#settle()
-    if (this.#plan.parts.some(({ inputs }) => inputs.length > 1 || inputs[0]?.kind === 'repartition'))
-      this.#reportQuiet(() => undefined)
-    const output = this.#program.graph.steps.find((step) => step.kind === 'to' && step.topic === topic)
+    for (const plan of this.#plans)
+      if (plan.parts.some(({ inputs }) => inputs.length > 1 || inputs[0]?.kind === 'repartition'))
+        this.#reportQuiet(plan, () => undefined)
+    const output = this.#steps.find((step) => step.kind === 'to' && step.topic === topic)
     const codec = output?.kind === 'to' && 'decode' in output.value ? (output.value as Codec<unknown>) : plain
     return (this.#topics.get(topic) ?? []).flatMap((records, partition) =>
       records.map(({ key, value, timestamp, headers }) => ({
@@ -160,7 +166,7 @@ export class Trial {
   advance(duration: Duration): void {
     this.#settle()
     this.#clock = this.#now + milliseconds(duration)
-    this.#reportQuiet((quietMs) => Math.max(0, quietMs))
+    for (const plan of this.#plans) this.#reportQuiet(plan, (quietMs) => Math.max(0, quietMs))
   }
 
   /** Event times that the program extracts from values advance the simulated clock, just as record timestamps do. */
@@ -172,13 +178,13 @@ export class Trial {
    * Tells the tasks which partitions are quiet, once per idle timeout, until that can have reached every sub-topology.
    * Empty partitions, and quiet ones in strict mode, are always reported. `report` decides about the others.
    */
-  #reportQuiet(report: (quietMs: number) => number | undefined): void {
-    if (!usesTime(this.#plan)) return
-    const { idleAfterMs = defaultIdleMs, isStrict, parts } = this.#plan
+  #reportQuiet(plan: Plan, report: (quietMs: number) => number | undefined): void {
+    if (!usesTime(plan)) return
+    const { idleAfterMs = defaultIdleMs, isStrict, parts } = plan
     const now = this.#now
     for (let remaining = parts.length; remaining >= 0; remaining--) {
       this.#longQuietMs += idleAfterMs
-      for (const { task, partition } of this.#tasks)
+      for (const { task, partition } of this.#tasks.filter(({ part }) => parts.includes(part)))
         task.quiet((topic) => {
           const receivedAt = this.#receivedAt.get(this.#partition(topic)[partition] ?? [])
           if (receivedAt === undefined || task.highestTime === -Infinity) return this.#longQuietMs

@@ -105,7 +105,7 @@ t.test('changed keys or aggregates need a reset, but a changed filter or column 
     'select a, sum(n) from u group by a',
   ])
     assertThrows(t, () => restart(select), { message: /samsa stream reset/ }, select)
-  t.equal(before['groups']?.signature, 'PINNED', 'the signature is stored, so a new version must compute the same one')
+  t.equal(before['groups']?.signature, '49dsld', 'the signature is stored, so a new version must compute the same one')
 })
 
 function follow(query: string) {

@@ -27,7 +27,7 @@ t.test('a failed conversion is reported by stored, continuous and persistent que
     'word = n',
     'word < n',
     'word in (1)',
-    'word between 1 and 2',
+    'n between 1 and word',
     'case word when 1 then 1 end',
     'nullif(word, 1)',
     'abs(word)',

@@ -1,7 +1,7 @@
 /** Tests each operator on its own through the public API. */
 import t from 'tap'
 import { json, text } from '../../../lib/client/api/codecs.ts'
-import { keyBytes, keyText } from '../../../lib/tools/streams/core/keys.ts'
+import { keyBytes, keyText } from '../../../lib/common/key-text.ts'
 import { program, type ProgramOptions, type Program } from '../../../lib/tools/streams/program.ts'
 import { type Trial, trial, type TrialOptions } from '../../../lib/tools/streams/trial.ts'
 import { assertMatch, assertThrows } from '../../support/assertions.ts'

@@ -6,7 +6,7 @@ import { outputTopics, planOf } from '../../streams/plan.ts'
 import type { ConnectorFile } from '../../connect/config.ts'
 import { readConnectorFile } from '../connect/config-files.ts'
 import { say } from '../shared/output.ts'
-import { loadProgram } from '../stream/load-program.ts'
+import { loadPrograms } from '../stream/load-program.ts'
 import { parseHost, principalOf } from './syntax.ts'
 
 type Rule = Pick<Acl, 'resourceType' | 'patternType' | 'resourceName' | 'operation'>
@@ -52,12 +52,13 @@ const requiredRules = {
       if (on.length === 0) throw usageFailure(`cannot determine the topics of stream application "${name}".`, example)
       return streamRules(name)
     }
-    const graph = await loadProgram(name)
-    const plan = planOf(graph, () => 1)
-    const inputs = plan.parts.flatMap((part) =>
-      part.inputs.flatMap(({ kind, topic }) => (kind === 'repartition' ? [] : topic)),
-    )
-    return [...streamRules(graph.name), ...inputs.flatMap(reads), ...outputTopics(plan).flatMap(writes)]
+    return (await loadPrograms(name)).graphs.flatMap((graph) => {
+      const plan = planOf(graph, () => 1)
+      const inputs = plan.parts.flatMap((part) =>
+        part.inputs.flatMap(({ kind, topic }) => (kind === 'repartition' ? [] : topic)),
+      )
+      return [...streamRules(graph.name), ...inputs.flatMap(reads), ...outputTopics(plan).flatMap(writes)]
+    })
   },
 
   async connect(name: string, on: readonly string[]): Promise<readonly Rule[]> {

@@ -5,12 +5,20 @@ import type { Plan } from '../../streams/core/types.ts'
 import { planOf } from '../../streams/plan.ts'
 import { exit } from '../../common/failure.ts'
 import { print, printJson } from '../shared/output.ts'
-import { loadProgram } from './load-program.ts'
+import { loadPrograms } from './load-program.ts'
 import { programFailure } from './program-failure.ts'
 
 /** Prints the sub-topologies of a stream application. It does not connect to a cluster. */
 export async function streamDescribe(file: string, flags: StreamDescribeFlags): Promise<number> {
-  const graph = await loadProgram(file)
+  const { graphs } = await loadPrograms(file, flags.only)
+  for (const [index, graph] of graphs.entries()) {
+    if (graphs.length > 1 && flags.json !== true) print(`${index > 0 ? '\n' : ''}${graph.name}:`)
+    describeProgram(graph, flags)
+  }
+  return exit.ok
+}
+
+function describeProgram(graph: Graph, flags: StreamDescribeFlags): void {
   const { parts } = localPlan(graph)
   const described = parts.map((part) => ({
     reads: part.inputs.map(({ topic }) => topic),
@@ -25,7 +33,7 @@ export async function streamDescribe(file: string, flags: StreamDescribeFlags): 
   }))
   if (flags.json === true) {
     printJson({ program: graph.name, parts: described })
-    return exit.ok
+    return
   }
   for (const [index, { reads, steps, state, writes }] of described.entries()) {
     if (index > 0) print('')
@@ -34,7 +42,6 @@ export async function streamDescribe(file: string, flags: StreamDescribeFlags): 
     for (const { name, topic } of state) print(`state   ${name}, kept in ${topic}`)
     if (writes.length > 0) print(`writes  ${writes.join(', ')}`)
   }
-  return exit.ok
 }
 
 /** Describes an operator. Returns undefined for sources and sinks, which are listed as topics. */

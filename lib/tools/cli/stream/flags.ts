@@ -1,18 +1,22 @@
 /** Declares the arguments and flags of `samsa stream`, and their parsed types. */
 import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
+import { registryOption } from '../shared/registry-flags.ts'
 import { integer } from '../../common/values.ts'
 
-const file = 'JavaScript or TypeScript file whose default export is the stream application'
+const file = 'JavaScript or TypeScript file whose default export is the stream application, or a .sql file'
+const onlyOption = ['--only <name>', 'use only the statement of a .sql file that creates this topic'] as const
 
 export const declareStreamRun = (stream: CliCommand) =>
   stream
     .command('run')
     .description('run a stream application until interrupted; all of its instances share the work')
     .argument('<file>', file)
+    .option(...onlyOption)
     .option('--processes <count>', 'number of processes; a process that crashes is restarted', integer(1, 64))
     .option('--standby', 'keep standby copies of the state of other processes, for fast failover')
+    .option('--registry <url>', `for a .sql file, the ${registryOption[1]}`, registryOption[2])
     .clientOptions()
-    .examples('samsa stream run fraud.js', 'samsa stream run fraud.js --processes 4')
+    .examples('samsa stream run fraud.js', 'samsa stream run fraud.js --processes 4', 'samsa stream run sales.sql')
 
 export type StreamRunFlags = FlagsOf<typeof declareStreamRun>
 
@@ -21,6 +25,7 @@ export const declareStreamDescribe = (stream: CliCommand) =>
     .command('describe')
     .description('show the operators, topics and state of a stream application')
     .argument('<file>', file)
+    .option(...onlyOption)
     .option('--json', 'print JSON')
     .examples('samsa stream describe fraud.js')
 
@@ -31,6 +36,7 @@ export const declareStreamReset = (stream: CliCommand) =>
     .command('reset')
     .description('reset a stream application by deleting its offsets, state and internal topics')
     .argument('<file>', file)
+    .option(...onlyOption)
     .addOption(
       new Option('--to <place>', 'where the application starts reading')
         .choices(['earliest', 'latest'])

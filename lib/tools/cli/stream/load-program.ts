@@ -16,17 +16,12 @@ export interface ProgramFile {
 
 /** Loads all programs of a file, or the one that is named `only`. Throws Failure. */
 export async function loadPrograms(file: string, only?: string): Promise<ProgramFile> {
-  const loaded = isSqlFile(file)
+  const loaded = /\.sql$/i.test(file)
     ? await (await import('../sql/sql-file.ts')).loadSqlFile(file, only)
     : { graphs: [await loadModule(file)] }
   const graphs = loaded.graphs.filter(({ name }) => name === (only ?? name))
   if (graphs.length > 0) return { ...loaded, graphs }
   throw usageFailure(`${file} has no program "${only}".`, `It has ${loaded.graphs.map(({ name }) => name).join(', ')}.`)
-}
-
-/** Whether a file holds persistent SQL queries. */
-export function isSqlFile(file: string): boolean {
-  return /\.k?sql$/i.test(file)
 }
 
 async function loadModule(file: string): Promise<Graph> {

@@ -4,9 +4,11 @@ import { ProgramError, RecordError } from '../../streams/core/failures.ts'
 import { exit, Failure } from '../../common/failure.ts'
 
 /** Converts a ProgramError or RecordError of the application `name`, and returns any other error unchanged. */
-export function programFailure(error: unknown, name: string): unknown {
-  if (error instanceof ProgramError) return new Failure(exit.failed, error.message, { cause: error })
-  return error instanceof RecordError ? recordFailure(error, name) : error
+export function programFailure(error: unknown, name: string, reword = (text: string) => text): unknown {
+  if (error instanceof ProgramError) return new Failure(exit.failed, reword(error.message), { cause: error })
+  if (!(error instanceof RecordError)) return error
+  const failure = recordFailure(error, name)
+  return failure.with({ advice: reword(failure.advice ?? '') || undefined })
 }
 
 function recordFailure(error: RecordError, name: string): Failure {

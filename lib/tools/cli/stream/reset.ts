@@ -8,21 +8,26 @@ import { latestTimestamp, listOffsets } from '../../../client/admin/offsets.ts'
 import { deleteTopics } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { GroupCoordinator } from '../../../client/group-coordinator.ts'
+import type { Graph } from '../../streams/core/graph.ts'
 import type { Plan } from '../../streams/core/types.ts'
 import { planIn } from '../../streams/worker/run-tasks.ts'
 import { rejectDryRunWithExecute } from '../shared/dry-run.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import { exit } from '../../common/failure.ts'
 import { print, printJson, say } from '../shared/output.ts'
-import { loadProgram } from './load-program.ts'
+import { loadPrograms } from './load-program.ts'
 import { programFailure } from './program-failure.ts'
 import { untilStopped } from './until-stopped.ts'
 
 /** Shows what would be deleted, and with `--execute` deletes it. */
 export async function streamReset(file: string, flags: StreamResetFlags): Promise<number> {
-  const { to, execute = false, json, dir } = flags
   rejectDryRunWithExecute(flags)
-  const graph = await loadProgram(file)
+  for (const graph of (await loadPrograms(file, flags.only)).graphs) await resetProgram(graph, flags)
+  return exit.ok
+}
+
+function resetProgram(graph: Graph, flags: StreamResetFlags): Promise<void> {
+  const { to, execute = false, json, dir } = flags
   return withCluster(flags, async (cluster, timeoutMs) => {
     const plan = await planIn(cluster, graph).catch((error: unknown) => {
       throw programFailure(error, graph.name)
@@ -47,7 +52,6 @@ export async function streamReset(file: string, flags: StreamResetFlags): Promis
     if (json === true) printJson({ program: plan.program, executed: execute, topics: names, state })
     else if (execute) say(`Deleted. "${plan.program}" will start at the ${to} record.`)
     else say('Nothing was deleted. Add --execute to delete this.')
-    return exit.ok
   })
 }
 

@@ -120,10 +120,13 @@ export class QuerySteps {
   }
 }
 
-/** Removes the remedies that only the TypeScript API offers from a warning of the stream operators. */
-export function inSqlTerms(warning: string): string {
-  return warning.replace(
-    /\)\. To (include|wait for|keep older) .*/,
-    '). To wait longer for such records, add a clause such as "grace 10m" to the query.',
-  )
+/** Removes the remedies that only the TypeScript API offers from a message of the stream operators. */
+export function inSqlTerms(message: string): string {
+  return message
+    .replace(/^To continue after such errors.*\n?/, '')
+    .replace('Rename the operator', 'Restore the query')
+    .replace(
+      /\)\. To (include|wait for|keep older) .*/,
+      '). To wait longer for such records, add a clause such as "grace 10m" to the query.',
+    )
 }

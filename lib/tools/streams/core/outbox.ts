@@ -3,7 +3,7 @@
  * promote them to the old generation, and collecting them would cost much memory and more CPU time than the program
  * itself.
  */
-import { writeKey } from './keys.ts'
+import { writeKey } from '../../../common/key-text.ts'
 import type { OutputRecord } from './types.ts'
 
 /** The fields that consecutive records usually share, and that are therefore stored only once. */

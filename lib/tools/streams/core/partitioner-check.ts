@@ -3,7 +3,7 @@
  * keys with CRC-32, whereas Java, Samsa and `keyBy` use murmur2.
  */
 import { partitionForKey } from '../../../protocol/murmur2.ts'
-import { keyBytes } from './keys.ts'
+import { keyBytes } from '../../../common/key-text.ts'
 
 /** The number of distinct keys of each side that are examined. */
 const sampleKeys = 200

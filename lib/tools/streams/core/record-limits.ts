@@ -2,7 +2,7 @@
  * Checks the sizes of output and changelog records while their input record is processed. A broker would reject them
  * only at the commit, when the failure can no longer be attributed to one record.
  */
-import { keySize } from './keys.ts'
+import { keySize } from '../../../common/key-text.ts'
 import type { OutputRecord, StateStore, StateValue, Store } from './types.ts'
 
 /** The minimum size of a batch with one large record, apart from the record's key, value and headers. */

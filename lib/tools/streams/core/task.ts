@@ -5,7 +5,7 @@ import { ownDelay } from './delays.ts'
 import { deadLetter, RecordError } from './failures.ts'
 import type { Step } from './graph.ts'
 import { type DecodedRecord, InputQueue } from './input-queue.ts'
-import { keyText } from './keys.ts'
+import { keyText } from '../../../common/key-text.ts'
 import { JoinedTable } from './joined-table.ts'
 import { joinStep, joinWithinStep } from './joins.ts'
 import {

@@ -13,7 +13,7 @@ import type { ConsumedRecord, RecordChunk } from '../../../client/consumer/fetch
 import { ResponseError } from '../../../client/errors.ts'
 import { type NamedPartition, partitionKey } from '../../../client/topic-partition.ts'
 import type { Operation } from '../../../../storage/leveldb/database.ts'
-import { keyText } from '../core/keys.ts'
+import { keyText } from '../../../common/key-text.ts'
 import { rowAhead } from '../core/rows-ahead.ts'
 import { entryKey, entryPrefix, type StateDatabase, type StorePartition } from './state-database.ts'
 

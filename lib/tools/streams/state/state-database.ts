@@ -14,7 +14,7 @@ import {
   type Operation,
 } from '../../../../storage/leveldb/database.ts'
 import { StorageError } from '../../../../storage/types.ts'
-import { keySize, keyText, writeKey } from '../core/keys.ts'
+import { keySize, keyText, writeKey } from '../../../common/key-text.ts'
 import { lastBucket, type Store } from '../core/types.ts'
 import { beginChain, type ChainedWrite } from './write-chain.ts'
 
