@@ -1,6 +1,6 @@
 /** Collects what a query notices about its data: failed conversions, mixed types, and fields without values. */
 import { isPlainSpelling, typed } from './comparison.ts'
-import { booleanOf, isContainer, isNumeric, numberOf, numericOf, textOf, timeOf, type Value } from './values.ts'
+import { booleanOf, isContainer, isNumeric, numberOf, numericOf, jsonText, timeOf, type Value } from './values.ts'
 import type { Numeric } from './numbers.ts'
 
 /** Tracks whether a field was read and whether it ever had a value, in order to detect misspelled names. */
@@ -39,7 +39,7 @@ export function reporter({ problems, onWarning }: Observations, template: string
   return (value) => {
     let problem = problems.get(template)
     if (problem === undefined)
-      problems.set(template, (problem = { count: 0, example: textOf(value).slice(0, maxExampleLength) }))
+      problems.set(template, (problem = { count: 0, example: jsonText(value).slice(0, maxExampleLength) }))
     if (Number.isInteger(Math.log10(++problem.count))) onWarning?.(problemText(template, problem))
     return null
   }
@@ -49,7 +49,7 @@ function problemText(template: string, { count, example }: Problem): string {
   return template
     .replace(/\{([a-z ]*)\|([a-z ]*)\}/g, count === 1 ? '$1' : '$2')
     .replace('{n}', String(count))
-    .replace('{value}', () => `"${example}"`)
+    .replace('{value}', () => example)
 }
 
 /** Returns a message for each problem. */

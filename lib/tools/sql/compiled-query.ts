@@ -126,8 +126,11 @@ function sinceOf({ since }: Query, nowMs: number): number {
 
 function admission({ name, topic, isTable, time }: Source, scope: Scope): Admit {
   const lacks = isTable ? 'a key' : 'a valid time for "time by"'
-  const report = reporter(scope.observations, `skipped {n} record{|s} of "${topic}" without ${lacks}, such as {value}.`)
-  const skip: Admit = (record) => report(record.value) ?? undefined
+  const report = reporter(
+    scope.observations,
+    `skipped {n} record{|s} of "${topic}" without ${lacks}, first at offset {value}.`,
+  )
+  const skip: Admit = (record) => report(record.offset) ?? undefined
   if (isTable) return (record) => (storedKeyOf(record) === null ? skip(record) : record)
   if (time === undefined) return (record) => record
   const of = compile(time, { ...scope, sources: [name] })

@@ -26,7 +26,9 @@ export function compileJoin(join: Join, scope: Scope): CompiledJoin {
     withinMs = Infinity,
   } = join
   const rootsOf = (side: Expression) =>
-    expressionsIn(side).flatMap((part) => (part.kind === 'path' ? part.parts.slice(0, 1) : []))
+    expressionsIn(side).flatMap((part) =>
+      part.kind === 'path' ? [part.parts.length > 1 ? part.parts[0] : undefined] : [],
+    )
   const [left, right] = rootsOf(join.left).includes(name) ? [join.right, join.left] : [join.left, join.right]
   if (scope.sources[0] === name)
     throw new SqlError(`Both topics are named "${name}". Give them different aliases.`, join.source)

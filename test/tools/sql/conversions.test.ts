@@ -42,7 +42,7 @@ t.test('a failed conversion is reported by stored, continuous and persistent que
     const where = `(${expression}) is null`
     const query = `select n from t where ${where}`
     const expected = storedResult(query, topics).warnings.at(-1) ?? ''
-    assertMatch(t, expected, / 1 .*, such as "/, expression)
+    assertMatch(t, expected, / 1 .*, such as /, expression)
     const warnings: string[] = []
     const onWarning = (text: string): void => void warnings.push(text)
     const follow = new FollowRun(parseQuery(query), start, { onWarning, checkMemory: () => undefined })
@@ -126,7 +126,7 @@ t.test('keys keep their bytes, and JSON keys have fields', async (t) => {
   const topics = { t: rows.map(([key, n]) => ({ key, timestamp: start, value: n && { n } })) }
   t.strictSame(storedResult('select n from table t', topics), {
     lines: ['{"n":1}', '{"n":2}', '{"n":4}'],
-    warnings: ['skipped 1 record of "t" without a key, such as "{"n":6}".'],
+    warnings: ['skipped 1 record of "t" without a key, first at offset 6.'],
   })
   t.strictSame(storedResult('select n from table t where _key.id = 7', topics).lines, ['{"n":4}'])
   t.strictSame(storedResult("select n from table t where _key = 'gone'", topics).lines, [])

@@ -24,7 +24,13 @@ t.teardown(async () => {
   await Promise.all([cluster.stop(), removeFolder(folder)])
 })
 const env = { SAMSA_BOOTSTRAP: cluster.bootstrap }
-const samsa = (...args: readonly string[]) => runCommand(args, { cwd: folder, env })
+async function samsa(...args: readonly string[]) {
+  // `stream run` disconnects from its parent, so it cannot share a process with other commands.
+  const { code, stdout, stderr } = await (args[1] === 'run'
+    ? runChild(process.execPath, [program, ...args], { cwd: folder, env: { ...process.env, ...env } })
+    : runCommand(args, { cwd: folder, env }))
+  return { code, stdout, stderr }
+}
 const begin = (...args: readonly string[]) =>
   startChild(process.execPath, [program, ...args], { cwd: folder, env: { ...process.env, ...env } })
 

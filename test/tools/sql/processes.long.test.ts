@@ -30,10 +30,10 @@ t.test('the output equals the same query over the stored records', async (t) => 
         return { ...statement, expected, name: `out${index}` }
     }
   })
-  const configs = { 'retention.ms': '-1' }
+  const config = { 'retention.ms': '-1' }
   const counts = [...Object.entries(partitions), ...statements.map(({ name }) => [name, 2] as const)]
   const cluster = await createCluster({
-    topics: Object.fromEntries(counts.map(([name, count]) => [name, { partitions: count, configs }])),
+    topics: Object.fromEntries(counts.map(([name, count]) => [name, { partitions: count, config }])),
   })
   const folder = await temporaryFolder()
   const children: Child[] = []

@@ -1,7 +1,7 @@
 /**
  * `node dist-test/tools/sql/sql.bench.js` compares a persistent windowed sum with the same program in the TypeScript
  * API, and with Kafka Streams if KAFKA_LIBS names a folder with its jars and Jackson's. With the argument `join`, it
- * measures a join with `--duckdb` instead. RECORDS and ROUNDS set the size. It needs Linux.
+ * measures a join with `--duckdb`, or the next argument. RECORDS and ROUNDS set the size. It needs Linux.
  */
 import { readFileSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
@@ -125,14 +125,15 @@ async function measureJoin(): Promise<void> {
   const child = await samsa(
     'sql',
     '--duckdb',
-    'select count(*), sum(p.amount), max(o.note || p.note) from orders o join payments p on o.id = p.id',
+    process.argv[3] ??
+      'select count(*), sum(p.amount), max(o.note || p.note) from orders o join payments p on o.id = p.id',
   )
   let megabytes = 0
   for (; child.process.exitCode === null && child.process.signalCode === null; await sleep(20))
     megabytes = Math.max(megabytes, peakMegabytes(child))
   await child.ended
   console.log(
-    `${child.stdout()}${child.stderr()}${((performance.now() - beganAt) / 1000).toFixed(1)} s, ${megabytes} MB`,
+    `${child.stdout().slice(-300)}${child.stderr()}${((performance.now() - beganAt) / 1000).toFixed(1)} s, ${megabytes} MB`,
   )
 }
 

@@ -63,10 +63,13 @@ export class TableLoader {
     await connection.run(`create schema if not exists staging; create schema if not exists ${latestSchema};
       create table staging.records (id varchar, text varchar, original varchar, own varchar, ms double, part int, "offset" double)`)
     const appender = await connection.createAppender('records', 'staging')
-    const skip = reporter(this.#observations, `skipped {n} record{|s} of "${topic}" without a key, such as {value}.`)
+    const skip = reporter(
+      this.#observations,
+      `skipped {n} record{|s} of "${topic}" without a key, first at offset {value}.`,
+    )
     for await (const chunk of chunks)
       for (const record of chunk.records)
-        if (isTable && record.key === null) skip(valueOf(record))
+        if (isTable && record.key === null) skip(record.offset)
         else if (record.timestamp >= sinceMs) this.#append(appender, chunk, record)
     appender.closeSync()
     const warnings = [...problemTexts(this.#observations)]
