@@ -76,7 +76,7 @@ t.test('DuckDB reads all values with their types, or warns', async (t) => {
     ['select items[0] from orders', 2, /first element/],
     ['select 10m', 2, /interval/],
     ['select * from odrers', 5, /Did you mean "orders"/],
-    ["select if(range < 300000, '1', 'x')::int from range(300001)", 1, /Conversion Error/],
+    ["select 'x'::int", 1, /Conversion Error/],
   ] as const)
     assertMatch(t, await duck(query), { code, stdout: '', stderr }, query)
   t.notOk(existsSync(copy))

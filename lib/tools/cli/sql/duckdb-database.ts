@@ -53,7 +53,7 @@ export async function withDatabase(
   const interrupt = (): void => connection.interrupt()
   signal.addEventListener('abort', interrupt)
   try {
-    await connection.run(`set memory_limit = ${library.quotedString(process.env[memoryVariable] || '400MB')}`)
+    await connection.run(`set memory_limit = ${library.quotedString(process.env[memoryVariable] || '350MB')}`)
     await connection.run(`set TimeZone = 'UTC'; set enable_external_access = false; set lock_configuration = true`)
     await work(connection)
   } finally {

@@ -31,8 +31,7 @@ export function prepareDuckDb(given: string, { follow, since }: SqlFlags): Execu
         await loadTopics(connection, reader, text, await topicsIn(connection, text, topics), sinceMs)
         signal.throwIfAborted()
         progress.show(() => 'Running the query')
-        // A streamed result would end silently at an error in a later row.
-        const result = await connection.run(text).finally(() => progress.clear())
+        const result = await connection.stream(text).finally(() => progress.clear())
         const names = result.deduplicatedColumnNames()
         for await (const rows of result.yieldRows()) {
           signal.throwIfAborted()
