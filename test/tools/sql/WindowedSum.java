@@ -37,6 +37,7 @@ public class WindowedSum {
     config.put("application.id", args[1]);
     config.put("state.dir", args[2]);
     config.put("processing.guarantee", "exactly_once_v2");
+    config.put("producer.batch.size", "262144");
     // Without the cache, every update is written, as in Samsa.
     config.put("statestore.cache.max.bytes", "0");
     new KafkaStreams(builder.build(), config).start();

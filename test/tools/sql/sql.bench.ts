@@ -15,7 +15,7 @@ import { startCluster } from '../../support/cluster-processes.ts'
 import { program } from '../../support/node-process.ts'
 
 const isJoin = process.argv[2] === 'join'
-const records = Number(process.env['RECORDS'] ?? (isJoin ? 2_000_000 : 600_000))
+const records = Number(process.env['RECORDS'] ?? (isJoin ? 2_000_000 : 300_000))
 const libs = process.env['KAFKA_LIBS']
 const partitions = 4
 const cluster = await startCluster({ roles: ['broker,controller'] })
