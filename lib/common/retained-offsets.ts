@@ -5,3 +5,8 @@
  * in transactions and on any cluster, unlike the retention time of OffsetCommit, which version 5 has removed.
  */
 export const retainMarker = 'samsaRetain'
+
+/** Returns whether a stream program wrote this offset metadata. Resetting such an offset erases its stream time. */
+export function isProgramMetadata(metadata: string): boolean {
+  return /^\d+ \d+ \d+ /.test(metadata) && metadata.includes(retainMarker)
+}

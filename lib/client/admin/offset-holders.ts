@@ -2,6 +2,7 @@
  * Finds open transactions with pending offset commits. Members that are assigned those partitions must wait for the
  * transaction to complete (KIP-447), so after a crash, a group is stuck until the transaction times out.
  */
+import { shellWord } from '../../common/shell-word.ts'
 import { enumeration } from '../../common/enumeration.ts'
 import type { Millis } from '../../common/ids.ts'
 import { partitionOfKey } from '../../common/partition-of-key.ts'
@@ -58,6 +59,11 @@ export async function heldOffsets(
   return held.length === 0 ? undefined : { partitions: held, transactions }
 }
 
+/** Returns the command that aborts a transaction. */
+export function abortCommand({ transactionalId, producerId }: TransactionInfo): string {
+  return `samsa transaction abort ${transactionalId === null ? `--producer ${producerId}` : shellWord(transactionalId)}`
+}
+
 /** Describes the blocking transactions and how to abort them. */
 export function holdText({ partitions, transactions }: HeldOffsets): {
   readonly text: string
@@ -66,10 +72,11 @@ export function holdText({ partitions, transactions }: HeldOffsets): {
   const names = enumeration(transactions.map(nameOf))
   const what = partitions.length === 0 ? 'may have pending offset commits' : 'has pending offset commits'
   const [first] = transactions
-  const target = first?.transactionalId ?? `--producer ${first?.producerId}`
+  // The other candidates may belong to other groups, so none of several is singled out.
+  const command = first !== undefined && transactions.length === 1 ? abortCommand(first) : 'samsa transaction abort ID'
   return {
     text: `${transactions.length === 1 ? 'transaction' : 'one of the transactions'} ${names} ${what}, so members must wait until it completes`,
-    advice: `Complete it in the application, or abort it with "samsa transaction abort ${target}"`,
+    advice: `Complete it in the application, or abort it with "${command}"`,
   }
 }
 

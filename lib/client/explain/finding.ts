@@ -88,8 +88,3 @@ export function formatTime(time: Timestamp, now: Timestamp): string {
 export function formatTimes(times: number): string {
   return times === 1 ? 'once' : times === 2 ? 'twice' : plural(times, 'time')
 }
-
-/** Quotes a name for a POSIX shell if necessary. Group ids may contain any character. */
-export function shellWord(name: string): string {
-  return /^[\w.:@%+,/-]+$/.test(name) ? name : `'${name.replaceAll("'", "'\\''")}'`
-}

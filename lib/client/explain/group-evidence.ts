@@ -90,6 +90,8 @@ export interface GroupEvidence {
   /** Topics that members subscribe to, but that do not exist. */
   readonly missingTopics: readonly string[]
   readonly topicNames: readonly string[]
+  /** Set for the group of a stream program, which must move its offsets itself. */
+  readonly isStreamProgram?: true
   /** Whether an open transaction had pending offset commits for the group in every snapshot. */
   readonly areOffsetsHeld: boolean
   readonly transactions: readonly TransactionInfo[]

@@ -1,4 +1,5 @@
 /** Gathers the evidence for diagnosing a group, using standard Kafka requests wherever possible. */
+import { isProgramMetadata } from '../../common/retained-offsets.ts'
 import type { Millis, Timestamp } from '../../common/ids.ts'
 import { partitionOfKey } from '../../common/partition-of-key.ts'
 import { committedOffsets, unstablePartitions } from '../admin/group-offsets.ts'
@@ -99,6 +100,7 @@ export class GroupObserver {
       partitions,
       missingTopics: [...subscribed].filter((name) => !existing.includes(name)).sort(),
       topicNames: topics.filter(({ internal }) => !internal).map(({ name }) => name),
+      ...(committed.some(({ metadata }) => isProgramMetadata(metadata)) && { isStreamProgram: true }),
       areOffsetsHeld: held.length > 0,
       transactions: (transactions ?? []).filter(isOpenTransaction),
       history,

@@ -2,6 +2,7 @@
  * Diagnoses a share group from one reading of its partitions. The leaders remember recent failures, so the group does
  * not have to be watched. This file does no I/O and reads no clock.
  */
+import { shellWord } from '../../common/shell-word.ts'
 import type { Millis } from '../../common/ids.ts'
 import { count, duration, plural } from '../../common/quantities.ts'
 import { type DeliveryActivity, type FailureKind, recentMs } from '../../common/share-groups.ts'
@@ -9,7 +10,7 @@ import type { GroupMember } from '../admin/groups.ts'
 import { type GroupLag, type PartitionLag, totalLag } from '../admin/lag.ts'
 import { totalInFlight, totalUnaccepted } from '../admin/share-groups.ts'
 import { findingOf, mostSevereFirst } from './diagnose-group.ts'
-import { type Finding, formatClient, formatPartitions, type Remedy, shellWord } from './finding.ts'
+import { type Finding, formatClient, formatPartitions, type Remedy } from './finding.ts'
 import type { Verdict } from './rules/rule.ts'
 
 /** A partition whose leader has reported its activity. */

@@ -2,6 +2,7 @@
  * Keeps a sink whose offsets have expired or were deleted from writing its topics again. The status topic, which does
  * not expire, records the topics for which the sink has had offsets.
  */
+import { shellWord } from '../../common/shell-word.ts'
 import { committedOffsets } from '../../client/admin/group-offsets.ts'
 import { GroupCoordinator } from '../../client/group-coordinator.ts'
 import type { Task } from './task.ts'
@@ -30,7 +31,7 @@ export async function requireOffsets(task: Task, groupId: string, topics: readon
   if (lost !== undefined)
     throw new ConfigError(
       `The sink has written records of topic "${lost.name}", but the offsets of group "${groupId}" have expired or were deleted. ` +
-        `Stop the connector, and set them with "samsa group reset ${groupId} --topic ${lost.name}"; --to-earliest writes all records again.`,
+        `Stop the connector, and set them with "samsa group reset ${shellWord(groupId)} --topic ${lost.name}"; --to-earliest writes all records again.`,
     )
   await noteOffsets(
     task,

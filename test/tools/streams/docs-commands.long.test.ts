@@ -93,7 +93,7 @@ t.test('runs, inspects and resets a program from the command line', async (t) =>
   assertMatch(t, await run('samsa stream run sizes.js'), {
     code: 1,
     stdout:
-      /^samsa: record 0 of partition 0 of "none"[^]*samsa group reset sizes --topic none:0 --to-offset 1 --execute/m,
+      /^samsa: record 0 of partition 0 of "none"[^]*samsa stream skip sizes --topic none --partition 0 --offset 0$/m,
   })
   assertMatch(t, await run('samsa stream run missing.js'), { code: 5, stdout: /missing\.js/ })
 

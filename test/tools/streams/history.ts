@@ -175,8 +175,8 @@ function counted({ stream, items }: Both): Ending {
 
 /** Appends one or two stateful steps. */
 function ending(random: Seeded, both: Both): Ending {
-  const grace = random.pick([1, 5, 20]) * second
   const addStep = (from: Both, name: string): Ending => {
+    const grace = random.pick([1, 5, 20]) * second
     switch (random.below(4)) {
       case 0: {
         const every = random.pick([minute, 90 * second])

@@ -1,8 +1,9 @@
 /** Rules for committed offsets that are out of range, missing, moving backward, or left over from another topic. */
+import { shellWord } from '../../../common/shell-word.ts'
 import { enumeration } from '../../../common/enumeration.ts'
 import { count, duration, plural } from '../../../common/quantities.ts'
 import { recentMs, stepsOf } from '../commit-rhythm.ts'
-import { formatPartitions, formatTime, formatTimes, type Remedy, shellWord } from '../finding.ts'
+import { formatPartitions, formatTime, formatTimes, type Remedy } from '../finding.ts'
 import { subscribedTopics } from '../group-evidence.ts'
 import { lagOf } from '../lag-trend.ts'
 import { expectedBy } from '../membership.ts'
@@ -91,7 +92,7 @@ export const recordsRemoved: Rule = (group) => {
       `${formatPartitions([first])} starts at offset ${first.start}, but its committed offset is ${first.committed}.`,
       ...(movedAt === undefined ? [] : [`That offset was committed at ${formatTime(movedAt, at)}.`]),
     ],
-    remedies: [...(isRunning ? [] : [reset]), retentionRemedy(first.topic)],
+    remedies: [...(isRunning || group.isStreamProgram === true ? [] : [reset]), retentionRemedy(first.topic)],
     partitions: affected,
   }
 }

@@ -1,8 +1,9 @@
 /** Rules for members that come and go: crash loops, poison pills, poll timeouts, flapping and scheduled jobs. */
+import { shellWord } from '../../../common/shell-word.ts'
 import type { Millis } from '../../../common/ids.ts'
 import { count, duration, plural } from '../../../common/quantities.ts'
 import { median, minLateMs, movesOf, recentMs } from '../commit-rhythm.ts'
-import { formatClient, formatTime, formatTimes, shellWord } from '../finding.ts'
+import { formatClient, formatTime, formatTimes } from '../finding.ts'
 import { hasBacklog, lagOf, trendOf } from '../lag-trend.ts'
 import { type Exit, expectedBy, type Run, runsOf, successive } from '../membership.ts'
 import type { Assigned } from '../owners.ts'
@@ -115,7 +116,10 @@ export const restartLoop: Rule = (group) => {
   if (unusual !== null && suspicion(first) === 0) {
     const skip = {
       purpose: `To skip it, which discards this one record for ${group.name}, stop the consumers and run`,
-      command: `samsa group reset ${shellWord(group.name)} ${topicFlag([first.partition])} --to-offset ${unusual.offset + 1} --execute`,
+      command:
+        group.isStreamProgram === true
+          ? `samsa stream skip ${shellWord(group.name)} --topic ${first.partition.topic} --partition ${first.partition.partition} --offset ${unusual.offset}`
+          : `samsa group reset ${shellWord(group.name)} ${topicFlag([first.partition])} --to-offset ${unusual.offset + 1} --execute`,
     }
     const isCertain = unusual.isMalformed && unusual.similar === 0 && exits.length >= minRestarts
     return {

@@ -1,16 +1,9 @@
 /** The rule interface, and helpers shared by several rules. */
+import { shellWord } from '../../../common/shell-word.ts'
 import { count, duration } from '../../../common/quantities.ts'
 import { type NamedPartition, partitionKey } from '../../topic-partition.ts'
 import type { Progress } from '../commit-rhythm.ts'
-import {
-  type Finding,
-  formatClient,
-  formatPartitions,
-  formatTime,
-  formatTimes,
-  type Remedy,
-  shellWord,
-} from '../finding.ts'
+import { type Finding, formatClient, formatPartitions, formatTime, formatTimes, type Remedy } from '../finding.ts'
 import type { GroupEvidence, PartitionEvidence } from '../group-evidence.ts'
 import { lagOf } from '../lag-trend.ts'
 import type { Ending, Exit } from '../membership.ts'

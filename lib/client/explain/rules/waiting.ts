@@ -1,4 +1,5 @@
 /** Rules for members that are blocked by something outside the group: a transaction, a leader, an ACL or a topic. */
+import { shellWord } from '../../../common/shell-word.ts'
 import { enumeration } from '../../../common/enumeration.ts'
 import { nearest } from '../../../common/nearest.ts'
 import type { AclOperation } from '../../../common/acls.ts'
@@ -8,7 +9,7 @@ import { describeDenial, withUser } from '../../acl-denials.ts'
 import type { TransactionInfo } from '../../admin/transactions.ts'
 import type { DeniedRequest } from '../client-activity.ts'
 import { duration } from '../../../common/quantities.ts'
-import { formatClient, formatPartitions, formatTime, formatTimes, type Remedy, shellWord } from '../finding.ts'
+import { formatClient, formatPartitions, formatTime, formatTimes, type Remedy } from '../finding.ts'
 import { type NamedPartition, partitionKey } from '../../topic-partition.ts'
 import { type Case, inspectRemedy, isEmpty, observeWait, partitionsOf, type Rule, type Verdict, where } from './rule.ts'
 

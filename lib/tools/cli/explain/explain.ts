@@ -11,7 +11,7 @@ import { describeEvents } from '../../../client/admin/history-text.ts'
 import { listStalledReplicas } from '../../../client/admin/stalled-replicas.ts'
 import { exit, Failure, failureOf, usageFailure } from '../../common/failure.ts'
 import { dirFlag } from '../../local-cluster/cluster-files.ts'
-import { print, printJson, say, type Style, styled } from '../shared/output.ts'
+import { print, printAdvice, printJson, say, type Style, styled } from '../shared/output.ts'
 import { clockTime, localDay, plural, ranges } from '../../../common/quantities.ts'
 import { quarantineWarnings } from '../../../common/quarantine-text.ts'
 import type { TopicOrPartition } from '../shared/parsers.ts'
@@ -90,7 +90,7 @@ async function explainTopic({ topic, partition }: TopicOrPartition, flags: Expla
       const [clusterFlags, warnings] = [clusterFlagsOf(target), health.warnings?.filter(isRelevant) ?? null]
       if (isCurrent) for (const line of problemLines(problems, clusterFlags)) print(line)
       for (const line of warningLines({ ...health, warnings }, clusterFlags)) print(line)
-      for (const line of transactions.flatMap(describeLongTransaction)) print(line)
+      for (const line of transactions.flatMap(describeLongTransaction)) printAdvice(line)
       for (const line of quarantineWarnings(quarantine)) print(styled(line, 'yellow'))
     }
     if (isCurrent || flags.json === true) return
@@ -129,7 +129,7 @@ function show(topic: string, history: TopicHistory, since: number, context: Text
     print(styled(`  … older events, before offset ${logStart.offset} of the metadata log, have been deleted`, 'dim'))
   for (const line of eventLines(events, partitions.length !== 1)) print(line)
   if (events.length === 0) say(since < 0 ? 'The metadata log has no events for this topic.' : 'No events since then.')
-  if (partitions.length > 0) print(`\n${diagnosisText(history, context, isCurrent)}`)
+  if (partitions.length > 0) printAdvice(`\n${diagnosisText(history, context, isCurrent)}`)
 }
 
 interface EventLine {

@@ -5,7 +5,7 @@ import { statusLabels } from '../../../client/explain/status-names.ts'
 import { duration } from '../../../common/quantities.ts'
 import type { ClientFlags } from '../shared/base-command.ts'
 import { groupFailure } from '../shared/group-failure.ts'
-import { print, printJson, say, styled } from '../shared/output.ts'
+import { printAdvice, printJson, say, styled } from '../shared/output.ts'
 import { withDiagnosedCluster } from '../shared/with-cluster.ts'
 
 /** Prints the findings, most important first. The exit code is 0 regardless of the findings. */
@@ -17,7 +17,7 @@ export async function explainGroupCommand(groupId: string, flags: ClientFlags): 
     })
     const { status, findings } = assessment
     if (flags.json === true) return printJson({ group: groupId, status, health: findings[0]?.health, findings })
-    print(assessmentText(assessment))
+    printAdvice(assessmentText(assessment))
   })
 }
 

@@ -1,5 +1,6 @@
 /** Finds long-running transactions that block read_committed consumers. */
 import { setTimeout as delay } from 'node:timers/promises'
+import { abortCommand } from '../../../client/admin/offset-holders.ts'
 import { isOpenTransaction, listTransactions, type TransactionInfo } from '../../../client/admin/transactions.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { duration } from '../../../common/quantities.ts'
@@ -38,9 +39,8 @@ export function describeLongTransaction(info: TransactionInfo): readonly string[
   const positions = partitions.map(
     ({ topic, partition, firstOffset }) => `${topic}/${partition} at offset ${firstOffset}`,
   )
-  const target = transactionalId ?? `--producer ${producerId}`
   return [
     `Consumers with read_committed are blocked on ${positions.join(', ')} by ${name}, open for ${duration(Date.now() - (since ?? 0))}.`,
-    `  To do: commit or abort it in its application, or run "samsa transaction abort ${target}".`,
+    `  To do: commit or abort it in its application, or run "${abortCommand(info)}".`,
   ]
 }

@@ -11,6 +11,7 @@ import { reportFailures, withCluster } from '../shared/with-cluster.ts'
 import { exit, type Failure, failureOf, usageFailure } from '../../common/failure.ts'
 import { readings } from '../shared/interruption.ts'
 import { groupFailure } from '../shared/group-failure.ts'
+import { withAdvisedCluster } from '../shared/advised-commands.ts'
 import { reasonLines } from './format.ts'
 import { LagHistory, type LagRow, lagRows, lagTable } from './lag-table.ts'
 import { print, printJson, redraw, say, terminalWidth } from '../shared/output.ts'
@@ -96,7 +97,7 @@ function show({ rows, failures, reasons }: Snapshot, history: LagHistory, flags:
   }
   const problems = [
     ...failures.map(({ message }) => `samsa: ${message}`),
-    ...reasonLines(reasons).flatMap((line) => line.split('\n')),
+    ...reasonLines(reasons).flatMap((line) => withAdvisedCluster(line).split('\n')),
   ]
   if (process.stdout.isTTY) {
     const head = `${new Date().toISOString().slice(0, 19).replace('T', ' ')}  every ${flags.interval} s, stop with Ctrl-C`

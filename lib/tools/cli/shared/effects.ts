@@ -94,6 +94,7 @@ export const effects: Readonly<Record<string, Rule<Effect>>> = {
   'storage quarantine remove': withFlag('execute', 'destroys'),
   ...reads('stream', 'describe', 'status', 'state'),
   ...changes('stream', 'run'),
+  'stream skip': 'destroys',
   'stream reset': withFlag('execute', 'destroys'),
   ...reads('topic', 'list', 'describe', 'export'),
   ...changes('topic', 'create'),

@@ -2,6 +2,7 @@
 import { stripVTControlCharacters, styleText } from 'node:util'
 import { bytes, count, plural } from '../../../common/quantities.ts'
 import { type Failure, failureText } from '../../common/failure.ts'
+import { withAdvisedCluster } from './advised-commands.ts'
 import { wrapProse } from './prose.ts'
 
 /** Styles that the output uses. */
@@ -18,6 +19,11 @@ export function print(text: string): void {
   process.stdout.write(`${wrapProse(text, terminalWidth())}\n`)
 }
 
+/** Like `print`, for a diagnosis that may suggest commands. */
+export function printAdvice(text: string): void {
+  print(withAdvisedCluster(text))
+}
+
 /** Prints a JSON document as one line. */
 export function printJson(value: unknown): void {
   process.stdout.write(`${JSON.stringify(value)}\n`)
@@ -25,7 +31,7 @@ export function printJson(value: unknown): void {
 
 /** Prints a message on stderr. */
 export function say(text: string): void {
-  process.stderr.write(`${wrapProse(text, terminalWidth(process.stderr))}\n`)
+  process.stderr.write(`${wrapProse(withAdvisedCluster(text), terminalWidth(process.stderr))}\n`)
 }
 
 /** Prints a failure on stderr. */

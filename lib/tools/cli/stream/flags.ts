@@ -51,6 +51,7 @@ export const declareStreamSkip = (stream: CliCommand) =>
     .requiredOption('--topic <name>', 'topic of the record')
     .requiredOption('--partition <number>', 'partition of the record', integer(0))
     .requiredOption('--offset <offset>', 'offset of the record', integer(0, Number.MAX_SAFE_INTEGER))
+    .dryRunOption()
     .clientOptions()
     .examples('samsa stream skip fraud --topic payments --partition 0 --offset 900')
 

@@ -1,5 +1,5 @@
 /** Converts the fatal errors of a stream application to failures with advice. */
-import { shellWord } from '../../../client/explain/finding.ts'
+import { shellWord } from '../../../common/shell-word.ts'
 import { ProgramError, RecordError } from '../../streams/core/failures.ts'
 import { exit, Failure } from '../../common/failure.ts'
 

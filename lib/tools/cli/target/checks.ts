@@ -1,9 +1,11 @@
 /** Checks, before a command runs, that the selected cluster is the intended one and may be changed. */
+import { quoteForShell } from '../../../platform/shell.ts'
 import { bootstrapIn, readClientProperties } from '../../common/client-properties.ts'
 import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import { readState } from '../../local-cluster/cluster-state.ts'
 import { clusterOnPort, defaultPort, tryListen } from '../../local-cluster/port-search.ts'
 import { currentProfile, readProfiles, requireProfile } from '../profile/profiles-file.ts'
+import { setAdvisedCluster } from '../shared/advised-commands.ts'
 import type { Effect } from '../shared/effects.ts'
 import { say } from '../shared/output.ts'
 import {
@@ -40,10 +42,12 @@ export async function withCheckedTarget<Flags extends CheckedFlags>(
   effect: Effect | undefined,
   work: (flags: Flags) => Promise<number>,
 ): Promise<number> {
+  setAdvisedCluster('')
   if (flags.profile !== undefined && (effect === undefined || hasAddress(flags)))
     throw usageFailure('--profile cannot be used with another flag that replaces its addresses.', 'Use one of them.')
   if (effect === undefined) return work(flags)
   const target = await resolveTarget(flags)
+  setAdvisedCluster(selectionFlags(target, flags))
   rejectIfReadOnly(target, effect)
   await checkMentions(target, effect, flags)
   await announceImplicitChoice(target, effect, flags)
@@ -58,6 +62,19 @@ export function rejectIfReadOnly({ profile }: Target, effect: Effect): void {
   throw new Failure(exit.denied, `profile "${profile.name}" is read-only, and this command can change its cluster.`, {
     advice: 'Select another profile with --profile; "samsa profile list" shows all profiles.',
   })
+}
+
+/** Repeats the flags that have selected the cluster. Variables and defaults also apply to the user's next command. */
+function selectionFlags({ source }: Target, flags: CheckedFlags): string {
+  const values = {
+    bootstrap: flags.bootstrap ?? flags.bootstrapServer,
+    profile: flags.profile,
+    dir: source === 'local' && flags.isDirNamed === true ? flags.dir : undefined,
+    'command-config': flags.commandConfig,
+  }
+  return Object.entries(values)
+    .map(([name, value]) => (value === undefined ? '' : ` --${name} ${quoteForShell(value)}`))
+    .join('')
 }
 
 function hasAddress({ bootstrap, bootstrapServer }: CheckedFlags): boolean {

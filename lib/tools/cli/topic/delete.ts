@@ -121,7 +121,7 @@ function removalFailure({ name, error }: Outcome<null>): Failure {
   if (error?.error !== 'POLICY_VIOLATION') return failureOf(error, name)
   if (error.detail !== null) return new Failure(exit.denied, error.detail, { cause: error })
   return new Failure(exit.denied, `topic "${name}" is compacted, and its records cannot be deleted.`, {
-    advice: `"samsa config set topic ${name} cleanup.policy=compact,delete" allows it.`,
+    advice: `"samsa config set topic ${name} cleanup.policy=compact,delete retention.ms=-1 retention.bytes=-1" allows it, without letting later records expire.`,
     cause: error,
   })
 }

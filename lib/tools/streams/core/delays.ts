@@ -21,3 +21,20 @@ export function totalDelay(step: Step, known = new Map<Step, number>()): number 
   known.set(step, delayMs)
   return delayMs
 }
+
+/** Returns how long after its task's last record a step can still receive final results and unmatched records. */
+export function resultHorizon(step: Step, known = new Map<Step, number>()): number {
+  const inTask = step.from.filter(({ kind }) => kind !== 'keyBy')
+  const horizonMs =
+    known.get(step) ?? ownHorizon(step) + Math.max(0, ...inTask.map((from) => resultHorizon(from, known)))
+  known.set(step, horizonMs)
+  return horizonMs
+}
+
+function ownHorizon(step: Step): number {
+  const [from] = step.from
+  if (step.kind === 'final' && from?.kind === 'window')
+    // Twice the length also covers a calendar day of 25 hours.
+    return ownDelay(step) + 2 * ('gapMs' in from.windows ? from.windows.gapMs : from.windows.sizeMs)
+  return step.kind === 'joinWithin' && step.isLeft ? ownDelay(step) : 0
+}

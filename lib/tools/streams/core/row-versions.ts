@@ -1,19 +1,19 @@
 /**
  * The replaced versions of a table's rows, each with the time until which it was valid. Bucket 0 holds the versions of
- * each key under consecutive numbers, and the range of those numbers. The other buckets list the keys to expire.
+ * each key in numbered chunks, so that an update normally writes one entry. The other buckets list the keys to expire.
  */
 import { bufferOf } from './state-format.ts'
 import { closeInBatches } from './steps.ts'
 import { lastBucket, type StateStore, type StateValue } from './types.ts'
 
-/** A replaced version. `row` is undefined if the key had no row. */
-interface Version {
-  readonly until: number
-  readonly row: StateValue | undefined
-}
-
-/** A stored version starts with `until`, and a byte that tells whether a row follows. */
-const headerBytes = 9
+/**
+ * A chunk starts with three doubles: the number of the key's oldest chunk, its own number, and the end of its last
+ * version. A version consists of its end, the length of its row (-1 if the key had none), and the row.
+ */
+const [oldestAt, numberAt, untilAt, headerBytes] = [0, 8, 16, 24]
+const versionBytes = 12
+/** A chunk is larger than this only if it consists of a single version. */
+const chunkBytes = 512
 /** The interval of stream time at which versions expire. */
 const periodMs = 600_000
 
@@ -35,38 +35,47 @@ export class RowVersions {
   }
 
   has(key: string): boolean {
-    return this.#state.get(this.#store, 0, `.${key}`) !== undefined
+    return this.#chunk(key) !== undefined
   }
 
-  /** Adds the version that was replaced at `time`. Versions keep the topic's order, even if its timestamps decrease. */
-  add(key: string, row: StateValue | undefined, time: number): void {
-    const [first, next, lastUntil] = this.#numbers(key)
-    const until = Math.max(time, lastUntil)
-    // A version that was replaced within the same millisecond was never valid.
-    if (until === lastUntil) return
+  /** Adds the version that was replaced at `until`. Versions keep the topic's order, even if its timestamps decrease. */
+  add(key: string, row: StateValue | undefined, until: number): void {
+    const newest = this.#chunk(key)
+    // A version that was replaced before it began was never valid.
+    if (until <= endOf(newest)) return
     const bytes = bufferOf(row ?? '')
-    const version = Buffer.allocUnsafe(headerBytes + bytes.length)
-    version.writeUInt8(row === undefined ? 0 : 1, version.writeDoubleBE(until))
-    version.set(bytes, headerBytes)
-    this.#state.put(this.#store, 0, `${next}.${key}`, version)
-    this.#state.put(this.#store, 0, `.${key}`, `${first} ${next + 1} ${until}`)
-    if (bucketAt(until) !== bucketAt(lastUntil)) this.#state.put(this.#store, bucketAt(until), key, '')
+    const isFull = newest !== undefined && newest.length + versionBytes + bytes.length > chunkBytes
+    const start = newest === undefined || isFull ? headerBytes : newest.length
+    const chunk = Buffer.allocUnsafe(start + versionBytes + bytes.length).fill(0, 0, headerBytes)
+    newest?.copy(chunk, 0, 0, start)
+    const number = chunk.readDoubleBE(numberAt)
+    if (isFull) chunk.writeDoubleBE(number + 1, numberAt)
+    chunk.writeDoubleBE(until, untilAt)
+    chunk.set(bytes, chunk.writeInt32BE(row === undefined ? -1 : bytes.length, chunk.writeDoubleBE(until, start)))
+    if (isFull) this.#state.put(this.#store, 0, `${number}.${key}`, newest)
+    this.#state.put(this.#store, 0, `.${key}`, chunk)
+    if (newest === undefined) this.#state.put(this.#store, bucketAt(until), key, '')
   }
 
   /** Returns the oldest version that was valid after `time`, or undefined if the row has not changed since then. */
-  at(key: string, time: number): Version | undefined {
-    const [first, next, lastUntil] = this.#numbers(key)
-    if (lastUntil <= time) return undefined
-    let [low, high] = [first, next - 1]
-    while (low < high) {
+  at(key: string, time: number): { readonly row: StateValue | undefined } | undefined {
+    let chunk = this.#chunk(key)
+    if (chunk === undefined || endOf(chunk) <= time) return undefined
+    for (let [low, high] = [chunk.readDoubleBE(oldestAt), chunk.readDoubleBE(numberAt)]; low < high;) {
       const middle = Math.floor((low + high) / 2)
-      if (this.#version(key, middle).until > time) high = middle
-      else low = middle + 1
+      const older = this.#chunk(key, middle)
+      if (older === undefined || endOf(older) <= time) low = middle + 1
+      else [chunk, high] = [older, middle]
     }
-    return this.#version(key, low)
+    for (let position = headerBytes; ;) {
+      const [start, length] = [position + versionBytes, chunk.readInt32BE(position + 8)]
+      if (chunk.readDoubleBE(position) > time)
+        return { row: length < 0 ? undefined : chunk.subarray(start, start + length) }
+      position = start + Math.max(0, length)
+    }
   }
 
-  /** Deletes versions that were replaced before a time. Returns false if work remains. */
+  /** Deletes the chunks whose versions were all replaced before a time. Returns false if work remains. */
   readonly expire = closeInBatches(
     (time) => {
       const last = bucketAt(time) - 1
@@ -77,27 +86,31 @@ export class RowVersions {
     },
     ({ bucket, key }) => {
       this.#state.delete(this.#store, bucket, key)
-      const [first, next, lastUntil] = this.#numbers(key)
-      let kept = first
-      for (; kept < next && bucketAt(this.#version(key, kept).until) <= bucket; kept++)
-        this.#state.delete(this.#store, 0, `${kept}.${key}`)
-      if (kept === next) this.#state.delete(this.#store, 0, `.${key}`)
-      else this.#state.put(this.#store, 0, `.${key}`, `${kept} ${next} ${lastUntil}`)
+      const newest = this.#chunk(key)
+      if (newest === undefined) return
+      const last = newest.readDoubleBE(numberAt)
+      for (let number = newest.readDoubleBE(oldestAt); number <= last; number++) {
+        const expiresAt = bucketAt(endOf(number === last ? newest : this.#chunk(key, number)))
+        if (expiresAt > this.#expiredTo) {
+          const changed = Buffer.from(newest)
+          changed.writeDoubleBE(number, oldestAt)
+          if (!changed.equals(newest)) this.#state.put(this.#store, 0, `.${key}`, changed)
+          return this.#state.put(this.#store, expiresAt, key, '')
+        }
+        this.#state.delete(this.#store, 0, `${number === last ? '' : number}.${key}`)
+      }
     },
   )
 
-  #numbers(key: string): readonly [first: number, next: number, lastUntil: number] {
-    const text = this.#state.get(this.#store, 0, `.${key}`)?.toString()
-    return text === undefined ? [0, 0, -Infinity] : (text.split(' ').map(Number) as [number, number, number])
+  /** Returns a full chunk, or without a number, the key's newest chunk. */
+  #chunk(key: string, number?: number): Buffer | undefined {
+    const stored = this.#state.get(this.#store, 0, `${number ?? ''}.${key}`)
+    return stored === undefined ? undefined : bufferOf(stored)
   }
+}
 
-  #version(key: string, number: number): Version {
-    const stored = this.#state.get(this.#store, 0, `${number}.${key}`)
-    // Without transactions, a crash can leave the deletion of a version half written.
-    if (stored === undefined) return { until: -Infinity, row: undefined }
-    const bytes = bufferOf(stored)
-    return { until: bytes.readDoubleBE(), row: bytes[headerBytes - 1] === 0 ? undefined : bytes.subarray(headerBytes) }
-  }
+function endOf(chunk: Buffer | undefined): number {
+  return chunk?.readDoubleBE(untilAt) ?? -Infinity
 }
 
 function bucketAt(time: number): number {

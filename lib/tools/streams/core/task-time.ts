@@ -63,7 +63,9 @@ export class TaskTime {
 
   /** The highest event time of the records in source topics. */
   get highest(): number {
-    return Math.max(...Array.from(this.#topics.values(), ({ highest }) => highest))
+    let time = -Infinity
+    for (const { highest } of this.#topics.values()) if (highest > time) time = highest
+    return time
   }
 
   /** How long all sources have been quiet. */
@@ -84,15 +86,18 @@ export class TaskTime {
     return source.highest
   }
 
-  /** Applies a marker: an upstream task's partition, its time, and optionally how long it has been quiet. */
+  /**
+   * Applies a marker, which holds an upstream task's partition and time. A quiet task adds how long it has been quiet,
+   * and the highest time that it may take over.
+   */
   applyMarker(topic: string, marker: string): void {
-    const [writer = '', text = '', quietMs = 0] = marker.split(' ')
+    const [writer = '', text = '', quietMs = 0, limit = '+'] = marker.split(' ')
     // An earlier version of the program may have had more upstream tasks.
     const source = this.#writers.get(topic)?.[Number(writer)]
     if (source === undefined) return
     const time = timeOf(text)
     if (Number.isFinite(time)) this.#raise(source, time)
-    this.#setQuiet(source, Number(quietMs))
+    this.#setQuiet(source, Number(quietMs), timeOf(limit))
   }
 
   /** See `Task.quiet`. */
@@ -104,7 +109,7 @@ export class TaskTime {
       if (this.#idleAfterMs !== undefined || source.highest === -Infinity) this.#setQuiet(source, Math.floor(quietMs))
   }
 
-  #setQuiet(source: TimeSource, quietMs: number): void {
+  #setQuiet(source: TimeSource, quietMs: number, limit = Infinity): void {
     if (quietMs < source.quietMs) source.pending = undefined
     source.quietMs = quietMs
     if (quietMs <= 0) return
@@ -114,7 +119,10 @@ export class TaskTime {
       if (quietMs - pending.quietMs < idleAfterMs) return
       // Overtaking the slowest busy source would not advance stream time, but could make this source's next records late.
       const busy = this.#sources.filter((other) => other.quietMs < idleAfterMs)
-      this.#raise(source, Math.min(pending.time, ...busy.map(({ time, delayMs }) => time + delayMs - source.delayMs)))
+      this.#raise(
+        source,
+        Math.min(pending.time, limit, ...busy.map(({ time, delayMs }) => time + delayMs - source.delayMs)),
+      )
     }
     const leading = Math.max(...this.#sources.map(({ time, delayMs }) => time + delayMs)) - source.delayMs
     source.pending = leading > source.time ? { time: leading, quietMs } : undefined

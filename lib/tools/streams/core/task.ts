@@ -1,7 +1,7 @@
 /** Runs the steps of one sub-topology for one partition. */
 import { unreachable } from '../../../common/assert.ts'
 import { aggregateStep } from './aggregate.ts'
-import { ownDelay } from './delays.ts'
+import { ownDelay, resultHorizon } from './delays.ts'
 import { deadLetter, RecordError } from './failures.ts'
 import type { Step } from './graph.ts'
 import { type DecodedRecord, InputQueue } from './input-queue.ts'
@@ -57,7 +57,7 @@ export class SubtopologyTask implements Task, OperatorHost {
   /** Operators whose state expires, each with the delay by which its time lags the task's time. */
   readonly #expiring: { readonly operator: Omit<Operator, 'receive'>; readonly delayMs: number }[] = []
   /** The repartition topics to which this task writes time markers. */
-  readonly #markers: { topic: string; partitions: number; delayMs: number; last: string }[] = []
+  readonly #markers: { topic: string; partitions: number; delayMs: number; horizonMs: number; last: string }[] = []
   #records = new Outbox()
   #late = 0
   #unmatched = 0
@@ -134,7 +134,7 @@ export class SubtopologyTask implements Task, OperatorHost {
         return simpleStep(step, next)
       case 'keyBy': {
         const { topic, partitions } = findRepartitionTopic(plan, step)
-        this.#markers.push({ topic, partitions, delayMs, last: timeText(-Infinity) })
+        this.#markers.push({ topic, partitions, delayMs, horizonMs: resultHorizon(step), last: timeText(-Infinity) })
         return rekeyStep(step, topic, delayMs, this)
       }
       case 'join':
@@ -296,7 +296,11 @@ export class SubtopologyTask implements Task, OperatorHost {
   #sendTimeMarkers(): void {
     const now = this.time
     for (const marker of this.#markers) {
-      const text = timeText(now - marker.delayMs) + (this.#quietMs > 0 ? ` ${this.#quietMs}` : '')
+      // A quiet task may still hold results, so downstream time must not pass the time up to which it has emitted them.
+      const flushedMs = Math.max(0, this.#quietMs - this.#flushAfterMs)
+      const mayHoldResults = marker.horizonMs > 0 && now > -Infinity && flushedMs < marker.horizonMs + marker.delayMs
+      const limit = mayHoldResults ? now + flushedMs - marker.delayMs : Infinity
+      const text = timeText(now - marker.delayMs) + (this.#quietMs > 0 ? ` ${this.#quietMs} ${timeText(limit)}` : '')
       if (text === marker.last) continue
       marker.last = text
       const headers = [[timeHeader, `${this.partition} ${text}`]] as const

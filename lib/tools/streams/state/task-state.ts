@@ -116,6 +116,8 @@ class StoreState {
    * its keys are tracked too, and deleting the last key removes the bucket.
    */
   readonly #buckets: Map<number, Set<string> | undefined>
+  /** The buckets that were created in the current generation. All of their entries are in `#recent`. */
+  readonly #cachedBuckets = new Set<number>()
   #lowestBucket: number
   #generation: number
   /** Cached entries used in the current generation. `#older` holds the entries from the previous generation. */
@@ -158,7 +160,7 @@ class StoreState {
     if (!this.#buckets.has(bucket)) return undefined
     this.#evictOld()
     const recent = this.#recent.get(bucket)?.get(key)
-    if (recent !== undefined) return recent ?? undefined
+    if (recent !== undefined || this.#cachedBuckets.has(bucket)) return recent ?? undefined
     const value = this.#find(bucket, key)
     this.#cache(bucket, key, value)
     return value ?? undefined
@@ -186,19 +188,18 @@ class StoreState {
 
   range(from: number, to: number): readonly StateEntry[] | undefined {
     if (to <= this.#lowestBucket) return []
-    if (this.#loaded?.from !== from || this.#loaded.to !== to) {
-      if (!Array.from(this.#buckets.keys()).some((bucket) => bucket >= from && bucket < to)) return []
+    const buckets = Array.from(this.#buckets.keys()).filter((bucket) => bucket >= from && bucket < to)
+    const loaded = this.#loaded?.from === from && this.#loaded.to === to ? this.#loaded.entries : undefined
+    const entries = buckets.every((bucket) => this.#cachedBuckets.has(bucket)) ? this.#recent : loaded
+    this.#loaded = undefined
+    if (entries === undefined) {
       this.loading ??= this.#load(from, to).finally(() => (this.loading = undefined))
       return undefined
     }
-    const { entries } = this.#loaded
-    this.#loaded = undefined
     const result: StateEntry[] = []
-    for (const bucket of Array.from(this.#buckets.keys()).sort((a, b) => a - b)) {
-      if (bucket < from || bucket >= to) continue
-      const present = Array.from(entries.get(bucket) ?? []).flatMap(([key, value]) =>
-        value === null ? [] : { bucket, key, value },
-      )
+    for (const bucket of buckets.sort((a, b) => a - b)) {
+      const present: StateEntry[] = []
+      for (const [key, value] of entries.get(bucket) ?? []) if (value !== null) present.push({ bucket, key, value })
       for (const entry of present.sort((a, b) => (a.key < b.key ? -1 : 1))) result.push(entry)
       if (present.length === 0) this.#removeBucket(bucket)
       else this.#buckets.set(bucket, new Set(present.map(({ key }) => key)))
@@ -248,16 +249,21 @@ class StoreState {
     const isNext = this.#generation + 1 === this.#budget.generation
     this.#older = isNext ? this.#recent : new Map<number, Map<string, StateValue | null>>()
     this.#recent = new Map()
+    this.#cachedBuckets.clear()
     this.#generation = this.#budget.generation
   }
 
   #addBucket(bucket: number): void {
     this.#buckets.set(bucket, undefined)
+    this.#cachedBuckets.add(bucket)
     this.#lowestBucket = Math.min(this.#lowestBucket, bucket)
   }
 
   #removeBucket(bucket: number): void {
     this.#buckets.delete(bucket)
+    this.#cachedBuckets.delete(bucket)
+    this.#recent.delete(bucket)
+    this.#older.delete(bucket)
     if (bucket === this.#lowestBucket) this.#lowestBucket = lowest(this.#buckets.keys())
   }
 }

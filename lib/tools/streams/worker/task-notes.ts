@@ -94,8 +94,3 @@ export async function fetchNotes(
     ...parseNotes(metadata),
   }))
 }
-
-/** Returns whether a stream program wrote this offset metadata. */
-export function isProgramNotes(text: string): boolean {
-  return /^\d+ \d+ \d+ /.test(text)
-}

@@ -111,7 +111,8 @@ async function deleteAllRecords({ cluster }: Kafka, topic: string): Promise<void
     await emptyTopic(cluster, topic, timeoutMs)
   } catch (error) {
     if (!(error instanceof ResponseError) || error.error !== 'POLICY_VIOLATION' || error.detail !== null) throw error
-    const advice = 'set its cleanup.policy to "compact,delete" first.'
+    const advice =
+      'set its cleanup.policy to "compact,delete" first, with retention.ms and retention.bytes of -1, so that later records do not expire.'
     throw new HttpFailure(
       409,
       error.error,

@@ -32,7 +32,7 @@ const expected = {
     config unset samsa.deletion.protection, group delete, group delete-offsets, group reset --execute,
     leader elect --unclean, quorum remove-voter, quota remove, schema delete, storage quarantine remove --execute,
     stream reset --execute, topic delete, topic empty, topic apply, topic alter --config=cleanup.policy=delete,
-    transaction abort, user password, user password --generate, user delete`),
+    stream skip, transaction abort, user password, user password --generate, user delete`),
 }
 const declared = Object.values(expected).flat()
 const lines = allCommands().flatMap(({ name, words, has }) =>
