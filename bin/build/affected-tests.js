@@ -33,7 +33,7 @@ export const folders = [
   },
   {
     paths: ['lib/tools/sql/', 'lib/tools/cli/sql/'],
-    tests: [...commands, 'tools/sql', 'cli/pages', 'cli/redrive', 'client/truncation-tools'],
+    tests: [...commands, 'tools/sql', 'cli/pages', 'cli/redrive', 'client/truncation-tools', 'integration/package'],
   },
   {
     paths: ['lib/tools/streams/', 'lib/tools/cli/stream/'],

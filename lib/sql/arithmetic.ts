@@ -7,9 +7,11 @@ import { conversions, reporter } from './warnings.ts'
 
 const dayMs = 86_400_000
 
-/** Whether an expression contains a duration such as `10m`. */
+/** Whether an expression contains a duration such as `10m`, other than inside a date that it computes. */
 export function hasDuration(expression: Expression): boolean {
-  return expressionsIn(expression).some(({ kind }) => kind === 'duration')
+  const parts = expressionsIn(expression)
+  const inDates = new Set(expressionsIn(parts.filter((part) => part.kind === 'cast' && part.type === 'date')))
+  return parts.some((part) => part.kind === 'duration' && !inDates.has(part))
 }
 
 /** Whether a time has no time of day. */

@@ -14,7 +14,7 @@ import { conversions, reporter } from './warnings.ts'
 
 /** Compiles an expression. Throws SqlError if it is invalid in this scope. */
 export function compile(expression: Expression, scope: Scope): Compute {
-  const computedIndex = scope.computedAt?.(expression)
+  const computedIndex = scope.computedAt?.(expression, scope)
   if (computedIndex !== undefined) return ({ computed }) => computed?.[computedIndex] ?? null
   const inner = (of: Expression): Compute => compile(of, scope)
   switch (expression.kind) {

@@ -46,7 +46,7 @@ export interface Scope {
    */
   readonly elementAt?: ((call: Expression) => number | undefined) | undefined
   /** Returns the index in `Row.computed` of a grouping key or aggregate, or undefined for any other expression. */
-  readonly computedAt?: ((expression: Expression) => number | undefined) | undefined
+  readonly computedAt?: ((expression: Expression, scope: Scope) => number | undefined) | undefined
 }
 
 /** Returns the text that identifies the stored bytes of a record's key. */

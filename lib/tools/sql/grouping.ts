@@ -62,11 +62,11 @@ export class Grouping {
       ...this.#scope,
       // An `unnest` that appears in "group by" is resolved as a grouping key instead.
       elementAt: undefined,
-      computedAt: (expression) => {
+      computedAt: (expression, scope) => {
         const key = this.#keyMeanings.indexOf(meaningOf(expression))
         if (key >= 0) return key
         if (expression.kind === 'call' && Object.hasOwn(aggregates, expression.name))
-          return this.#aggregateAt(expression)
+          return this.#aggregateAt(expression, scope)
         if (expression.kind === 'path') {
           const name = expression.parts.join('.')
           throw new SqlError(
@@ -79,8 +79,9 @@ export class Grouping {
     }
   }
 
-  #aggregateAt(call: Call): number {
-    const meaning = meaningOf(call)
+  #aggregateAt(call: Call, { isNextToDuration = false }: Scope): number {
+    const meaning = meaningOf(call) + (isNextToDuration ? ' as a duration' : '')
+const scope = { ...this.#scope, elementAt: undefined, isNextToDuration }
     const existing = this.#callMeanings.indexOf(meaning)
     if (existing >= 0) return this.#keyMeanings.length + existing
     const [of, second, another] = call.args
@@ -96,13 +97,12 @@ export class Grouping {
       throw new SqlError(`"${call.name}" takes one argument.`, call)
     const made = call.isDistinct ? distinct(aggregate(fraction)) : aggregate(fraction)
     this.#callMeanings.push(meaning)
-    this.#calls.push({ call, aggregate: made, of: of === undefined ? () => 1 : this.#argument(call, made, of) })
+    this.#calls.push({ call, aggregate: made, of: of === undefined ? () => 1 : this.#argument(call, made, compile(of, scope)) })
     return this.#keyMeanings.length + this.#calls.length - 1
   }
 
-  #argument({ name, isDistinct }: Call, { takes }: Aggregate, argument: Expression): Compute {
+  #argument({ name, isDistinct }: Call, { takes }: Aggregate, of: Compute): Compute {
     const { observations } = this.#scope
-    const of = compile(argument, { ...this.#scope, elementAt: undefined })
     if (takes === 'numbers') {
       const skipped = reporter(observations, `${name}() skipped {n} non-numeric value{|s}, such as {value}.`)
       return (row) => {

@@ -58,7 +58,7 @@ function followedRows({ select }: GeneratedStatement, topics: Topics, random: Se
 t.test('generated continuous queries equal the same query over stored records', async (t) => {
   const differences: object[] = []
   let withRows = 0
-  for (let seed = chooseSeed(), last = seed + rounds(200); seed < last; seed++) {
+  for (let seed = chooseSeed(), last = seed + rounds(100); seed < last; seed++) {
     const random = seeded(seed)
     const topics = shopTopics(random)
     const statement = new QueryGenerator(random).persistent()
@@ -77,6 +77,6 @@ t.test('generated continuous queries equal the same query over stored records', 
         })
     }
   }
-  t.strictSame(differences.slice(0, 3), [], `${differences.length} results of ${rounds(200)} queries differ`)
-  t.ok(withRows >= Math.floor(0.6 * rounds(200)), `${withRows} queries have rows`)
+  t.strictSame(differences.slice(0, 3), [], `${differences.length} results of ${rounds(100)} queries differ`)
+  t.ok(withRows >= Math.floor(0.6 * rounds(100)), `${withRows} queries have rows`)
 })

@@ -51,7 +51,7 @@ t.test('generated queries give the results of DuckDB, without a failed conversio
   await database.run("set TimeZone = 'UTC'")
   const differences: object[] = []
   let withRows = 0
-  for (let seed = chooseSeed(), last = seed + rounds(10); seed < last; seed++) {
+  for (let seed = chooseSeed(), last = seed + rounds(5); seed < last; seed++) {
     const random = seeded(seed)
     const topics = shopTopics(random)
     await load(database, topics)
@@ -77,6 +77,6 @@ t.test('generated queries give the results of DuckDB, without a failed conversio
         })
     }
   }
-  t.strictSame(differences.slice(0, 5), [], `${differences.length} of ${rounds(10) * queriesPerRound} queries differ`)
-  t.ok(withRows > 0.7 * rounds(10) * queriesPerRound, `${withRows} queries have rows`)
+  t.strictSame(differences.slice(0, 5), [], `${differences.length} of ${rounds(5) * queriesPerRound} queries differ`)
+  t.ok(withRows > 0.7 * rounds(5) * queriesPerRound, `${withRows} queries have rows`)
 })

@@ -173,6 +173,9 @@ t.test('record search matches the decoded text, and reports when it has scanned 
     { read: 4, found: 0, total: 4, hint: /no record has a value for "m"/ },
     'progress is reported while the stream keeps following',
   )
+  const where = encodeURIComponent('_topic::int is null')
+  const matched = await follow(`/topics/cities/records?from=beginning&where=${where}`, '', ({ data }) => data.done === true)
+  assertMatch(t, matched.at(-1)?.data, { found: 4, hint: /could not convert 4 values/ }, 'despite the matches')
 })
 
 t.test('truncates long values in lists, but not in the single-record route', async (t) => {

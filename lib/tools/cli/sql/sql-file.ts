@@ -88,6 +88,11 @@ async function createOutput(
   ))
     if (error !== undefined && error.error !== 'TOPIC_ALREADY_EXISTS') throw error
   await cluster.retryTopic(timeoutMs, () => cluster.topic(name))
+  const policy =
+    kind === 'table'
+      ? 'It is compacted.'
+      : "Its retention counts from each record's event time, so raise retention.ms to keep results for old input."
+  say(`${name}: Created topic "${name}". ${policy}`)
 }
 
 async function warnUnlessCompacted(cluster: Cluster, name: string, timeoutMs: number): Promise<void> {
