@@ -5,7 +5,6 @@ import { resolve } from 'node:path'
 import { historiesPath } from '../../local-chaos/history-file.ts'
 import { showPreview } from '../shared/dry-run.ts'
 import { plural } from '../../../common/quantities.ts'
-import { quoteForShell } from '../../../platform/shell.ts'
 import { print, printJson, say } from '../shared/output.ts'
 import {
   configPath,
@@ -109,9 +108,7 @@ async function reportNoCluster(flags: DownFlags): Promise<void> {
   else {
     const nearest = defaultDir()
     const isAbove = flags.wipe === true && nearest !== flags.dir && flags.dir === newClusterDir()
-    const other = isAbove
-      ? ` "samsa down --wipe --dir ${quoteForShell(nearest)}" deletes the cluster in the parent directory.`
-      : ''
+    const other = isAbove ? ` "samsa down --wipe --dir ${nearest}" deletes the cluster in the parent directory.` : ''
     print(`There is no cluster in ${flags.dir}.${other}`)
   }
 }

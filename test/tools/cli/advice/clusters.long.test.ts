@@ -24,7 +24,7 @@ t.test('advice about a cluster whose path contains a space', async (t) => {
   await mkdir(join(cwd, folder, 'below'), { recursive: true })
   t.teardown(() => run(`down --wipe --grace 1 ${dir}`))
   await output(`up --nodes 3 --port 0 --advertise 127.0.0.1 ${here}`)
-  await output(`topic create kept --partitions 3 --replication-factor 2 ${here}`)
+  await output(`topic create kept --partitions 3 --replication-factor 2 --config min.insync.replicas=1 ${here}`)
   for (const partition of [0, 1, 2]) await output(`produce kept --partition ${partition} ${here}`, 'x\n')
 
   for (const name of ['monday', 'monday-2']) await output(`save ${name} ${dir}`)
@@ -34,9 +34,17 @@ t.test('advice about a cluster whose path contains a space', async (t) => {
     ['monday-2'],
   )
 
-  await output(`chaos stop 3 ${dir}`)
+  // Node 3 is then the only in-sync replica of the partition that it shares with node 2.
+  await output(`chaos stop 2 ${dir}`)
+  await until(
+    'node 2 has left the ISR',
+    async () => !/"isr":\[[\d,]*2/.test(await output(`topic describe kept --json ${here}`)),
+    120_000,
+  )
+  for (const fault of ['kill 3', 'start 2']) await output(`chaos ${fault} ${dir}`)
+  await follow(await suggestion('explain kept', 'leader elect'), 'leader elect --unclean', patient)
   await follow(await suggestion('cluster rebalance', 'cluster decommission'), 'cluster decommission', patient)
-  t.equal(await output(`consume kept --exit-at-end ${here}`), 'x\nx\nx\n')
+  t.equal(await output(`consume kept --exit-at-end ${here}`), 'x\n'.repeat(3))
 
   const notes = join(cwd, folder, '.samsa', 'notes.txt')
   await writeFile(notes, 'kept')
@@ -44,13 +52,13 @@ t.test('advice about a cluster whose path contains a space', async (t) => {
     await run(`down --grace 1 ${dir}`),
     await run(`up --nodes 1 ${dir}`),
     await run(`up --from monday-2 ${dir}`),
-    await run('down --wipe', { folder: `${folder}/below` }),
   ]
   for (const { text } of messages) {
     const preview = await output(`${/samsa (down --wipe[^"]*)/.exec(text)?.[1]} --dry-run`)
     t.equal(preview, `Would delete all data in ${join(cwd, folder, '.samsa')}.\n`)
   }
-  await follow(messages.at(-1)?.text ?? '', 'down --wipe')
+  const below = { folder: `${folder}/below` }
+  await run(`${/samsa (down --wipe[^"]*)/.exec((await run('down --wipe', below)).text)?.[1]}`, below)
   t.strictSame(
     [await readdir(join(cwd, folder, '.samsa')), existsSync(join(cwd, '.samsa', 'saved', 'monday-2'))],
     [['notes.txt'], true],

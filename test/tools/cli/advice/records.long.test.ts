@@ -11,7 +11,7 @@ import { recording } from '../../../client/explain/recordings.ts'
 import { batchOf } from '../../../node/broker/batches.ts'
 import { assertMatch } from '../../../support/assertions.ts'
 import { startChild } from '../../../support/children.ts'
-import { program } from '../../../support/node-process.ts'
+import { program, samsa } from '../../../support/node-process.ts'
 import { range } from '../../../support/range.ts'
 import { until } from '../../../support/waiting.ts'
 import { Wire } from '../../../support/wire.ts'
@@ -30,7 +30,9 @@ const here = `--bootstrap ${cluster.bootstrap} ${patient}`
 const lines = (values: readonly unknown[]): string => `${values.join('\n')}\n`
 const records = (topic: string): Promise<string> => output(`consume ${topic} --exit-at-end ${here}`)
 const offsets = async (group: string): Promise<string[]> =>
-  (await admin.listGroupOffsets(group)).map(({ topic, partition, offset }) => `${topic}/${partition} ${offset}`).sort()
+  (await admin.listGroupOffsets(group))
+    .map(({ topic, partition, nextOffset }) => `${topic}/${partition} ${nextOffset}`)
+    .sort()
 const remedies = (evidence: GroupEvidence): string =>
   lines(diagnoseGroup(evidence).findings.flatMap((finding) => finding.remedies.map(({ command }) => command)))
 
@@ -49,9 +51,10 @@ t.test('"stream skip" skips one record, and "stream reset" deletes only the stat
       module.exports = program('count')
       module.exports.stream('orders', json()).keyBy('all', () => '')${window}.count().to('counts', json())`,
     )
+  const start = ['stream', 'run', 'count.cjs', ...here.split(' ')]
   await write('')
-  await follow((await run(`stream run count.cjs ${here}`)).text, 'stream skip', patient)
-  const running = await startChild(process.execPath, [program, 'stream', 'run', 'count.cjs', ...here.split(' ')], {
+  await follow((await samsa(start, { cwd })).stderr, 'stream skip', patient)
+  const running = await startChild(process.execPath, [program, ...start], {
     cwd,
   })
   t.teardown(() => void running.process.kill('SIGKILL'))
@@ -70,7 +73,7 @@ t.test('"stream skip" skips one record, and "stream reset" deletes only the stat
 
   await fill('count-of-another-program-changelog', ['kept'])
   await write(".window({ every: '1m' })")
-  await follow((await run(`stream run count.cjs ${here}`)).text, 'stream reset', `count.cjs --execute ${here}`)
+  await follow((await samsa(start, { cwd })).stderr, 'stream reset', `count.cjs --execute ${here}`)
   t.strictSame((await admin.listTopics()).sort(), ['count-of-another-program-changelog', 'counts', 'orders'])
   t.equal(await records('counts'), expected)
 })
@@ -78,7 +81,7 @@ t.test('"stream skip" skips one record, and "stream reset" deletes only the stat
 t.test('the remedies of "explain group" change only the offset that they name', async (t) => {
   const poison = recording('kafka-poison-pill')
   await fill('crash-poison', range(30), 2)
-  const at = (topic: string, partition: number, offset: number) => ({ topic, partition, offset })
+  const at = (topic: string, partition: number, nextOffset: number) => ({ topic, partition, nextOffset })
   await admin.alterGroupOffsets('crash-poison', [at('crash-poison', 0, 20), at('crash-poison', 1, 0)])
   await follow(remedies({ ...poison, isStreamProgram: true }), 'stream skip', here)
   t.strictSame(
@@ -102,7 +105,6 @@ t.test('the remedies of "explain group" change only the offset that they name', 
 
 t.test('"transaction abort" aborts only the transaction that blocks', async (t) => {
   await fill('bills', ['committed'])
-  await admin.alterGroupOffsets('billing', [{ topic: 'bills', partition: 0, offset: 0 }])
   const options = { ...client, transactionTimeoutMs: 900_000 }
   // Without quotes, a shell would turn the first id into the second.
   await using stuck = new Producer({ ...options, transactionalId: 'pay #1' })

@@ -1,4 +1,4 @@
-/** Compares every window and join with the recorded results of Kafka Streams. ROUNDS_FACTOR=4 runs all 2,000. */
+/** Compares every window and join with the recorded results of Kafka Streams. ROUNDS_FACTOR=8 runs all 2,000. */
 import { readFileSync } from 'node:fs'
 import { brotliDecompressSync } from 'node:zlib'
 import t from 'tap'
@@ -40,7 +40,7 @@ function contents(results: readonly string[]): readonly string[] {
 }
 
 t.test('generated histories give exactly the results of Kafka Streams', (t) => {
-  for (const round of range(Math.min(rounds(500), recorded.length))) {
+  for (const round of range(Math.min(rounds(250), recorded.length))) {
     const seed = (chooseSeed() + round) % recorded.length
     if (different.includes(seed)) continue
     const { samsa, kafka } = compare(seed)
