@@ -32,6 +32,7 @@ function compareText(left: string, right: string): number {
  */
 export function compare(first: Value, second: Value, nowMs: number): number | null {
   if (first === null || second === null) return null
+  if (typeof first === 'number' && typeof second === 'number') return compareNumbers(first, second)
   const [left, right] = [typed(first), typed(second)]
   if (typeof first === 'string' && typeof second === 'string') {
     const isTyped = (left instanceof Date && right instanceof Date) || (isNumeric(left) && isNumeric(right))

@@ -42,10 +42,20 @@ export function timeAt(ms: number, nanos: number): Date | null {
   return new ExactTime(ms, date.toISOString().replace('Z', `${String(nanos).padStart(6, '0').replace(/000$/, '')}Z`))
 }
 
+/** A query parses the same texts repeatedly: its literals, and the fields of the current record. */
+const recentTimes = new Map<string, Date | null>()
+const maxRecentTimes = 128
+
 /** Returns a time, or parses text that is an ISO 8601 date or time, which is how JSON stores them. Otherwise null. */
 export function isoTimeOf(value: Value): Date | null {
   if (typeof value !== 'string') return value instanceof Date ? value : null
-  return value[4] === '-' && value[7] === '-' ? timeOf(value, NaN) : null
+  if (value[4] !== '-' || value[7] !== '-') return null
+  let time = recentTimes.get(value)
+  if (time === undefined) {
+    if (recentTimes.size >= maxRecentTimes) recentTimes.clear()
+    recentTimes.set(value, (time = timeOf(value, NaN)))
+  }
+  return time
 }
 
 /** Whether a value is an object or an array. */

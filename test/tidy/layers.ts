@@ -189,7 +189,22 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/common/topic-names.ts',
     'lib/common/traffic.ts',
   ],
-  'lib/tools/sql': ['lib/common', 'lib/sql', ...['failures','graph','memory-state','state-format','task','task-time','types','warnings','window-grid'].map((name) => `lib/tools/streams/core/${name}.ts`), 'lib/tools/streams/plan.ts'],
+  'lib/tools/sql': [
+    'lib/common',
+    'lib/sql',
+    ...[
+      'failures',
+      'graph',
+      'memory-state',
+      'state-format',
+      'task',
+      'task-time',
+      'types',
+      'warnings',
+      'window-grid',
+    ].map((name) => `lib/tools/streams/core/${name}.ts`),
+    'lib/tools/streams/plan.ts',
+  ],
   'lib/tools/streams': [
     'lib/sql/syntax.ts',
     'lib/tools/sql/continuous/persistent.ts', // `sql()` creates programs from statements

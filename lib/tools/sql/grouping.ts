@@ -3,7 +3,7 @@ import { type Aggregate, aggregates, distinct, percentiles } from '../../sql/agg
 import { compile, windowNames } from '../../sql/compile.ts'
 import type { Compute, Row, Scope } from '../../sql/rows.ts'
 import { type Call, type Expression, meaningOf, SqlError } from '../../sql/syntax.ts'
-import { jsonText, numericOf, type Value } from '../../sql/values.ts'
+import { ExactTime, jsonText, numericOf, type Value } from '../../sql/values.ts'
 import { reporter, typeWatcher } from '../../sql/warnings.ts'
 import type { WindowKind } from '../streams/core/graph.ts'
 import { windowsOf } from './windows.ts'
@@ -81,7 +81,7 @@ export class Grouping {
 
   #aggregateAt(call: Call, { isNextToDuration = false }: Scope): number {
     const meaning = meaningOf(call) + (isNextToDuration ? ' as a duration' : '')
-const scope = { ...this.#scope, elementAt: undefined, isNextToDuration }
+    const scope = { ...this.#scope, elementAt: undefined, isNextToDuration }
     const existing = this.#callMeanings.indexOf(meaning)
     if (existing >= 0) return this.#keyMeanings.length + existing
     const [of, second, another] = call.args
@@ -97,7 +97,11 @@ const scope = { ...this.#scope, elementAt: undefined, isNextToDuration }
       throw new SqlError(`"${call.name}" takes one argument.`, call)
     const made = call.isDistinct ? distinct(aggregate(fraction)) : aggregate(fraction)
     this.#callMeanings.push(meaning)
-    this.#calls.push({ call, aggregate: made, of: of === undefined ? () => 1 : this.#argument(call, made, compile(of, scope)) })
+    this.#calls.push({
+      call,
+      aggregate: made,
+      of: of === undefined ? () => 1 : this.#argument(call, made, compile(of, scope)),
+    })
     return this.#keyMeanings.length + this.#calls.length - 1
   }
 
@@ -152,7 +156,7 @@ const scope = { ...this.#scope, elementAt: undefined, isNextToDuration }
   #mergeKeys(group: Group, other: GroupInput | Group): number {
     for (let index = 0; index < this.#keys.length; index++) {
       const [kept, key] = [group[index] as Value, other[index] as Value]
-      const isSame = kept === key || (kept?.constructor === Date && key?.constructor === Date)
+      const isSame = kept === key || (isComputedTime(kept) && isComputedTime(key))
       if (!isSame && (kept === null || jsonText(key) > jsonText(kept))) group[index] = key
     }
     return this.#keys.length
@@ -166,6 +170,11 @@ const scope = { ...this.#scope, elementAt: undefined, isNextToDuration }
     for (const { aggregate } of this.#calls) computed.push(aggregate.result(group[index++]))
     return { records: [], computed }
   }
+}
+
+/** Whether a value is a time with only one spelling. */
+function isComputedTime(value: Value): boolean {
+  return value instanceof Date && !(value instanceof ExactTime)
 }
 
 /** Returns the time of the row that an input was made from. */

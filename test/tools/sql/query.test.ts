@@ -100,7 +100,11 @@ const examples: readonly (readonly [string, unknown, (readonly SqlRecord[])?])[]
     [{ tags: ['a'], tag: 'a' }],
     [record({ tags: ['a'] })],
   ],
-  ['select max(b - a) days, max(b - a) / 1h hours, max(((b + 1d)::date - a) * 2) twice from t', [{ days: 2, hours: 48, twice: 6 }], [record({ a: '2026-01-01', b: '2026-01-03' })]],
+  [
+    'select max(b - a) days, max(b - a) / 1h hours, max(((b + 1d)::date - a) * 2) twice from t',
+    [{ days: 2, hours: 48, twice: 6 }],
+    [record({ a: '2026-01-01', b: '2026-01-03' })],
+  ],
   ['select tags[1] as second, length(tags) n from orders limit 1', [{ second: 'b', n: 2 }]],
   ['select o.id + 1 * 2 as sum, -id % 2 as rest from orders o limit 1', [{ sum: 3, rest: -1 }]],
   ["select upper(customer.country) || '!' as c, _headers.trace from orders limit 1", [{ c: 'DE!', trace: 'x1' }]],

@@ -174,7 +174,11 @@ t.test('record search matches the decoded text, and reports when it has scanned 
     'progress is reported while the stream keeps following',
   )
   const where = encodeURIComponent('_topic::int is null')
-  const matched = await follow(`/topics/cities/records?from=beginning&where=${where}`, '', ({ data }) => data.done === true)
+  const matched = await follow(
+    `/topics/cities/records?from=beginning&where=${where}`,
+    '',
+    ({ data }) => data.done === true,
+  )
   assertMatch(t, matched.at(-1)?.data, { found: 4, hint: /could not convert 4 values/ }, 'despite the matches')
 })
 

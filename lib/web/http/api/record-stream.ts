@@ -148,9 +148,7 @@ async function streamRecords(
       ...positionsAfter(whole.topicId, whole.silent, after),
       ...ranges.map((range) => [range.partition, range.from] as const),
     ])
-    const progress = new Progress(clock, hasEvents ? write : undefined, ranges, (matchCount) =>
-      selector.hint(matchCount),
-    )
+    const progress = new Progress(clock, hasEvents ? write : undefined, ranges, selector.hint)
     let left = limit
     const suffix = (): string => (left === Infinity ? '' : `:${left}`)
     await progress.begin(positionsText(whole.topicId, positions) + suffix())

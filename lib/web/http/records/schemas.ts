@@ -55,7 +55,7 @@ export class RecordSelector {
   }
 
   /** Returns the failed conversions of the condition, and the likely reason if it has no matches. */
-  hint(matchCount: number): string | undefined {
+  readonly hint = (matchCount: number): string | undefined => {
     return matchCount === 0 ? this.#hint : problemTexts(this.#observations).join(' ') || undefined
   }
 
