@@ -87,6 +87,8 @@ export function isPlainSpelling(text: string): boolean {
  */
 export function keyOf(value: Value): string {
   if (typeof value === 'string') {
+    // Most keys are words, which need neither conversion nor escaping.
+    if (/^(?!true$|false$)[A-Za-z][\w .-]*$/.test(value)) return `"${value}"`
     const time = isoTimeOf(value)
     return time !== null ? keyOf(time) : isPlainSpelling(value) ? value : JSON.stringify(value)
   }
@@ -97,7 +99,7 @@ export function keyOf(value: Value): string {
   if (value === null || typeof value === 'boolean') return String(value)
   if (value instanceof ExactNumber) return value.shortest()
   if (value instanceof Date) return JSON.stringify(timeAt(value.getTime(), nanosOf(value)))
-  if (Array.isArray(value)) return `[${value.map(keyOf).join()}]`
+  if (Array.isArray(value)) return `[${value.length === 1 ? keyOf(value[0] as Value) : value.map(keyOf).join()}]`
   const members = Object.entries(value).map(([name, member]) => `${JSON.stringify(name)}:${keyOf(member)}`)
   return `{${members.sort().join()}}`
 }

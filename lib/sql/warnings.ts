@@ -92,6 +92,8 @@ const relevantTypes = {
     typeof value === 'string' && (numberOf(value) ?? booleanOf(value)) !== null ? undefined : typeOf(value),
 } as const
 
+const maxAccepted = 256
+
 /** Returns an identity function that reports values whose mixed types can make a result differ from `=` or `<`. */
 export function typeWatcher(
   observations: Observations,
@@ -103,13 +105,14 @@ export function typeWatcher(
     `${subject} has values of different types, such as {value}. Convert them with ::number, ::text or ::time.`,
   )
   let first: string | undefined
-  let previous: Value = null
+  /** Some values that need no further check. Most keys repeat. */
+  const accepted = new Set<Value>()
   return (value) => {
-    if (value === null || value === previous) return value
-    previous = value
+    if (value === null || accepted.has(value)) return value
     const type = relevantTypes[use](typed(value))
     first ??= type
     if (type !== undefined && type !== first) report(value)
+    else if (accepted.size < maxAccepted && typeof value === 'string') accepted.add(value)
     return value
   }
 }

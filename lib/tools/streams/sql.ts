@@ -1,4 +1,5 @@
 /** The public API for testing persistent SQL queries. */
+import { warn } from '../../common/system-deps.ts'
 import { locate, SqlError } from '../../sql/syntax.ts'
 import type { Program } from './program.ts'
 import { sqlPrograms } from './sql-programs.ts'
@@ -16,7 +17,7 @@ export interface SqlOptions {
  */
 export function sql(
   text: string,
-  { onWarning = (warning) => process.emitWarning(warning) }: SqlOptions = {},
+  { onWarning = warn }: SqlOptions = {},
 ): Program[] {
   try {
     const deps = {
