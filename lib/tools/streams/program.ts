@@ -32,7 +32,7 @@ export interface ProgramOptions {
   readonly errors?: 'stop' | { readonly topic: string }
   /**
    * The idle timeout, `5s` by default. A partition that stays quiet for this long does not hold back the others. If all
-   * input is quiet for this long, `final`, `leftJoin` and `every` emit their results as if time went on from the last
+   * input is quiet for this long, `final`, `leftJoin` and `every` emit their results as if time continued from the last
    * record. With `false`, results wait for records in every partition that has any.
    */
   readonly idleAfter?: Duration | false

@@ -169,7 +169,7 @@ export class Trial {
   }
 
   /**
-   * Tells the tasks which partitions are quiet, once per idle timeout, until that can have reached every sub-topology.
+   * Reports which partitions are quiet, once per idle timeout, until that can have reached every sub-topology.
    * Empty partitions, and quiet ones in strict mode, are always reported. `report` decides about the others.
    */
   #reportQuiet(report: (quietMs: number) => number | undefined): void {

@@ -251,7 +251,7 @@ t.test('a table from another partitioner is reported, and the advised option joi
   t.end()
 })
 
-t.test('a warning appears at once, and its repetitions are added up', (t) => {
+t.test('a warning appears immediately, and its repetitions are added up', (t) => {
   const log = new WarningLog()
   const add = (offset: number, now: number): readonly string[] => {
     log.add([

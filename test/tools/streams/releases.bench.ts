@@ -1,9 +1,9 @@
 /**
  * Compares stream programs with an earlier release, whose built folder is the first argument. Further arguments select
  * programs. `rate` runs both versions in alternating order. `upgrade` lets the release process the first part of the
- * input and this version the rest, and compares the output with that of an uninterrupted run.
+ * input and this version the rest, and compares the output with an uninterrupted run.
  *
- *     node test/tools/streams/releases.bench.ts RELEASE rate|upgrade [PROGRAM...]
+ *     [RECORDS=N] node test/tools/streams/releases.bench.ts RELEASE rate|upgrade [PROGRAM...]
  */
 import { deepStrictEqual } from 'node:assert'
 import { spawn } from 'node:child_process'
@@ -31,7 +31,7 @@ const programs: Readonly<Record<string, string>> = {
   table: `orders.leftJoin(app.table(prefix + 'rates', text), (a, b) => [a, b])`,
 }
 const [release = '', mode = 'rate', ...selected] = process.argv.slice(2)
-const records = mode === 'rate' ? 150_000 : 30_000
+const records = Number(process.env['RECORDS'] ?? (mode === 'rate' ? 150_000 : 30_000))
 const timeoutMs = 60_000
 const folder = mkdtempSync(join(tmpdir(), 'samsa-releases-'))
 const requireIn = (root: string) => createRequire(resolve(root, 'package.json'))

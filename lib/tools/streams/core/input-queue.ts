@@ -9,7 +9,7 @@ import type { Input, InputBatch, InputRecord } from './types.ts'
 export interface DecodedRecord {
   readonly record: InputRecord
   readonly time: number
-  /** Of the next records of a task's inputs, the one with the lowest order is processed first. */
+  /** The sort key by which a task merges its inputs, which is normally the event time. */
   readonly order: number
   /** Whether the record is a time marker or a stream's tombstone, which no step receives. */
   readonly isIgnored: boolean

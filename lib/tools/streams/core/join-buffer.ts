@@ -22,7 +22,7 @@ export interface Chunk {
 }
 
 /** Receives the records of a chunk, and returns whether it has changed them. */
-type Visitor = (waiting: readonly BufferedRecord[]) => boolean
+type ChunkCallback = (waiting: readonly BufferedRecord[]) => boolean
 
 /** A chunk is one changelog record. It is longer than this only if it consists of a single record. */
 const chunkLength = 2048
@@ -55,19 +55,19 @@ export class JoinBuffer {
   }
 
   /** Visits each chunk of a key's records. */
-  visit(bucket: number, side: Side, key: string, visitor: Visitor): void {
+  visit(bucket: number, side: Side, key: string, onChunk: ChunkCallback): void {
     const entry = `${side}.${key}`
     const last = this.#read(bucket, entry)
     if (last === undefined) return
-    for (let index = 0; index < last.index; index++) this.#visitEntry(bucket, `${side}${index}.${key}`, visitor)
-    if (visitor(last.waiting)) this.#state.put(this.#name, bucket, entry, serializeState(last))
+    for (let index = 0; index < last.index; index++) this.#visitEntry(bucket, `${side}${index}.${key}`, onChunk)
+    if (onChunk(last.waiting)) this.#state.put(this.#name, bucket, entry, serializeState(last))
   }
 
   /** Visits the chunk with this sequence number, if it exists. */
-  visitChunk(bucket: number, side: Side, key: string, index: number, visitor: Visitor): void {
+  visitChunk(bucket: number, side: Side, key: string, index: number, onChunk: ChunkCallback): void {
     const last = this.#read(bucket, `${side}.${key}`)
-    if (last?.index !== index) this.#visitEntry(bucket, `${side}${index}.${key}`, visitor)
-    else if (visitor(last.waiting)) this.#state.put(this.#name, bucket, `${side}.${key}`, serializeState(last))
+    if (last?.index !== index) this.#visitEntry(bucket, `${side}${index}.${key}`, onChunk)
+    else if (onChunk(last.waiting)) this.#state.put(this.#name, bucket, `${side}.${key}`, serializeState(last))
   }
 
   /** Stores a record, and returns the sequence number of its chunk. */
@@ -85,9 +85,9 @@ export class JoinBuffer {
     return index + 1
   }
 
-  #visitEntry(bucket: number, entry: string, visitor: Visitor): void {
+  #visitEntry(bucket: number, entry: string, onChunk: ChunkCallback): void {
     const chunk = this.#read(bucket, entry)
-    if (chunk !== undefined && visitor(chunk.waiting)) this.#state.put(this.#name, bucket, entry, serializeState(chunk))
+    if (chunk !== undefined && onChunk(chunk.waiting)) this.#state.put(this.#name, bucket, entry, serializeState(chunk))
   }
 
   #read(bucket: number, entry: string): Chunk | undefined {

@@ -5,7 +5,7 @@
  * topics and sends its time as a marker. Stream time is their minimum, because one source may still be replaying last
  * year's data while another is caught up.
  *
- * A quiet source would hold that minimum back for ever. It therefore takes over a time that another source has reached,
+ * A quiet source would hold that minimum back forever. It therefore takes over a time that another source has reached,
  * but only after it has stayed quiet for the idle timeout since then. When a backlog arrives in all partitions, the
  * partition that happens to be read first cannot make the others late.
  */
@@ -39,7 +39,7 @@ export class TaskTime {
   readonly #sources: readonly TimeSource[]
   #now = -Infinity
 
-  /** `committed` maps topics to the texts that `toText` returned. */
+  /** `committed` maps topics to the strings that `toText` returned. */
   constructor({ isStrict, idleAfterMs }: Plan, inputs: readonly Input[], committed: ReadonlyMap<string, string>) {
     this.#idleAfterMs = idleAfterMs
     const hasOnlyTables = inputs.every(({ kind }) => kind === 'table')

@@ -25,7 +25,7 @@ export interface Plan {
   readonly topics: readonly InternalTopic[]
   /**
    * The idle timeout, after which a quiet partition no longer holds back the others. If all input is quiet for this
-   * long, results that wait for a time are emitted as if stream time went on. If undefined, neither happens.
+   * long, results that wait for a time are emitted as if stream time continued. If undefined, neither happens.
    */
   readonly idleAfterMs: number | undefined
   /** Whether results wait for records even if all input is quiet, and each source topic has its own time. */

@@ -52,7 +52,7 @@ export function warningText({ count, summary, remedy, first, behindMs }: Warning
 /** The minimum interval between two messages about the same problem. */
 const repeatMs = 30_000
 
-/** Adds up warnings. A problem is reported at once, and then periodically with the number of further records. */
+/** Adds up warnings. A problem is reported immediately, and then periodically with the number of further records. */
 export class WarningLog {
   readonly #pending = new Map<string, Warning>()
   readonly #reportedAt = new Map<string, number>()

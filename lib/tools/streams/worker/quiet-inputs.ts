@@ -1,5 +1,5 @@
 /**
- * Tells tasks which of their source partitions are quiet. A partition also delivers nothing while its leader is down,
+ * Reports which source partitions are quiet. A partition also delivers nothing while its leader is down,
  * or while other partitions fill the fetches, so each report is based on the end offset that its leader returns.
  */
 import { latestTimestamp, listOffsets } from '../../../client/admin/offsets.ts'

@@ -44,7 +44,7 @@ const commitMs: Millis = 100
 /**
  * Output and state changes are buffered in memory, so reaching this size triggers a commit before the interval ends.
  */
-const commitBytes = 512 << 10
+const commitBytes = 1 << 20
 /** An input is paused when more than this many of its records are waiting for other inputs to catch up. */
 const maxQueuedRecords = 20_000
 /** The minimum interval between two requests for the end offsets of tables. */

@@ -72,7 +72,7 @@ const suggested: Readonly<Record<string, { readonly test: string; readonly files
     test: records,
     files: ['client/explain/rules/restarts.ts', 'tools/cli/stream/program-failure.ts', 'tools/streams/core/task.ts'],
   },
-  'topic apply': { test: 'tools/cli/schema', files: ['tools/kafka-env/image-variables.ts'] },
+  'topic apply': { test: 'tools/cli/topic/apply', files: ['tools/kafka-env/image-variables.ts'] },
   'transaction abort': {
     test: records,
     files: [

@@ -3,18 +3,20 @@
  *
  *     CLASSPATH='KAFKA/libs/*' node test/tools/streams/kafka-streams/record.ts
  *
- * The class path needs kafka-streams-test-utils. The committed results are from Kafka 4.4.0, with one line per seed.
+ * The class path needs kafka-streams-test-utils. The committed results are from Kafka 4.4.0.
+ * With a seed as its argument, it only prints the results of that history.
  */
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { brotliCompressSync } from 'node:zlib'
 import { range } from '../../../support/range.ts'
 import { historyOf } from './histories.ts'
+import { lineOf, resultsFile } from './results.ts'
 
 const folder = 'test/tools/streams/kafka-streams'
-const lines = range(2000).map((seed) => {
+const shownSeed = process.argv[2]
+const lines = (shownSeed === undefined ? range(2000) : [Number(shownSeed)]).map((seed) => {
   const { operator, sizeMs, everyMs, graceMs, before, records } = historyOf(seed)
   const inputs = records.map(({ topic, key, value, time }) => `${topic} ${key} ${value} ${time}`)
   return [`${operator} ${sizeMs} ${everyMs} ${graceMs} ${before}`, ...inputs].join(';')
@@ -25,7 +27,9 @@ try {
     input: lines.join('\n'),
     maxBuffer: 1 << 28,
   })
-  writeFileSync(`${folder}/results.txt.br`, brotliCompressSync(results))
+  const recorded = results.toString().split('\n').slice(0, -1)
+  if (shownSeed !== undefined) console.log(recorded[0])
+  else writeFileSync(resultsFile, recorded.map((line, seed) => `${lineOf(seed, line.split(';'))}\n`).join(''))
 } finally {
   rmSync(state, { recursive: true })
 }
