@@ -15,10 +15,7 @@ export interface SqlOptions {
  *
  * @throws {SyntaxError} If a statement is invalid. The message names the line and column.
  */
-export function sql(
-  text: string,
-  { onWarning = warn }: SqlOptions = {},
-): Program[] {
+export function sql(text: string, { onWarning = warn }: SqlOptions = {}): Program[] {
   try {
     const deps = {
       decoder: () => undefined,
