@@ -194,7 +194,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/sql',
     'lib/tools/streams/core/graph.ts',
     'lib/tools/streams/core/window-grid.ts',
-    'lib/tools/streams/core/windows.ts',
+    'lib/tools/streams/core/sessions.ts',
   ],
   'lib/tools/streams': [
     'lib/common',

@@ -5,7 +5,8 @@ import { Admin } from '../../../lib/client/api/admin.ts'
 import { json, text } from '../../../lib/client/api/codecs.ts'
 import { Consumer } from '../../../lib/client/api/consumer.ts'
 import { Producer } from '../../../lib/client/api/producer.ts'
-import { TaskTime } from '../../../lib/tools/streams/core/time.ts'
+import { TaskTime } from '../../../lib/tools/streams/core/task-time.ts'
+import { planOf } from '../../../lib/tools/streams/plan.ts'
 import { program, type Program } from '../../../lib/tools/streams/program.ts'
 import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { assertRejects } from '../../support/assertions.ts'
@@ -13,10 +14,12 @@ import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { until } from '../../support/waiting.ts'
 
 t.test('closed windows stay closed when an input topic gets more partitions', (t) => {
-  const input = { topic: 'words', kind: 'repartition', writers: 3 } as ConstructorParameters<typeof TaskTime>[0][number]
-  const time = new TaskTime([input])
-  time.restore('words', `${(9000).toString(36)} ${(8000).toString(36)}`)
-  t.equal(time.now(false), 8000, 'the new task starts at the lowest restored time')
+  const words = program('p')
+  words.stream('lines', text).keyBy('word', String).count()
+  const plan = planOf(words.graph, () => 3)
+  const committed = new Map([['p-word-repartition', `${(9000).toString(36)} ${(8000).toString(36)}`]])
+  const time = new TaskTime(plan, plan.parts[1]?.inputs ?? [], committed)
+  t.equal(time.now, 8000, 'the new task starts at the lowest restored time')
   t.end()
 })
 
