@@ -54,7 +54,7 @@ t.test('a changed topology keeps compatible state, starts new stores empty, and 
       ...client,
       stateDir: join(folder, 'state'),
       signal: ended.signal,
-      onMessage: (message) => messages.push(message),
+      onMessage: (message) => message.includes('had no match') || messages.push(message),
     })
     await Promise.race([running, during()])
     ended.abort()

@@ -31,7 +31,7 @@ t.test(
       const hadRow = new Set<string>()
       const expected: [number, number][] = []
       /**
-       * Records whose key had never had a row when they were sent. Their result is determined when the program processes
+       * Records whose key had no first row yet when sent. Their result is determined when the program processes
        * them.
        */
       let without: { readonly key: string; readonly result: [number, number] }[] = []

@@ -146,17 +146,18 @@ function inSessions({ stream, items }: Both, gap: number, grace: number, name: s
 }
 
 function joined({ stream, items }: Both, within: number, isLeft: boolean, name: string): Ending {
-  const isOdd = (value: number): boolean => value % 2 === 1
+  // In a left join, the right side is sparse, so that many records stay unmatched.
+  const isOnLeft = (value: number): boolean => value % (isLeft ? 8 : 2) !== 0
   const merge = (left: number, right: number | undefined): number => left * 1000 + (right ?? 0)
-  const [left, right] = [stream.filter(isOdd), stream.filter((value) => !isOdd(value))]
+  const [left, right] = [stream.filter(isOnLeft), stream.filter((value) => !isOnLeft(value))]
   const pairs = items
-    .filter(({ value }) => isOdd(value))
-    .flatMap((odd) => {
+    .filter(({ value }) => isOnLeft(value))
+    .flatMap((own) => {
       const matches = items.filter(
-        ({ key, value, time }) => !isOdd(value) && key === odd.key && Math.abs(time - odd.time) <= within,
+        ({ key, value, time }) => !isOnLeft(value) && key === own.key && Math.abs(time - own.time) <= within,
       )
-      if (matches.length === 0 && isLeft) return passedOn(odd.key, merge(odd.value, undefined), odd.time)
-      return matches.map((other) => passedOn(odd.key, merge(odd.value, other.value), Math.max(odd.time, other.time)))
+      if (matches.length === 0 && isLeft) return passedOn(own.key, merge(own.value, undefined), own.time)
+      return matches.map((other) => passedOn(own.key, merge(own.value, other.value), Math.max(own.time, other.time)))
     })
   const result = isLeft
     ? left.leftJoin(right, `${within}ms`, merge, name)
@@ -176,7 +177,7 @@ function counted({ stream, items }: Both): Ending {
 /** Appends one or two stateful steps. */
 function ending(random: Seeded, both: Both): Ending {
   const addStep = (from: Both, name: string): Ending => {
-    const grace = random.pick([1, 5, 20]) * second
+    const grace = random.pick(name === 'first' ? [1, 5, 20, 100] : [1, 5]) * second
     switch (random.below(4)) {
       case 0: {
         const every = random.pick([minute, 90 * second])
@@ -185,7 +186,7 @@ function ending(random: Seeded, both: Both): Ending {
       case 1:
         return inSessions(withinGrace(from, grace), random.pick([20, 45]) * second, grace, name)
       default:
-        return joined(withinGrace(from, 10 * second), random.pick([10, 30]) * second, random.below(2) === 0, name)
+        return joined(withinGrace(from, 10 * second), random.pick([10, 30, 90]) * second, random.below(2) === 0, name)
     }
   }
   if (random.below(6) === 0) return counted(both)
@@ -244,7 +245,7 @@ export function findMismatch(seed: number): string | undefined {
   for (const [index, { partition, number, time }] of events.entries()) {
     run.send('in', { number, time }, { partition, ...('time' in options ? {} : { at: time }) })
     if (index < partitions) continue
-    if (random.below(12) === 0) run.read('out')
+    if (random.below(6) === 0) run.read('out')
     if (random.below(12) === 0) run.crash()
   }
   run.read('out')

@@ -52,7 +52,7 @@ const create = (...names: readonly string[]) =>
     timeoutMs,
   )
 
-/** Writes 200 orders per second of event time for 5,003 keys, a payment for two of three, and a rate for every tenth. */
+/** Writes 200 orders per second of event time for 5,003 keys, a payment for two of three, and a rate for one of ten. */
 async function load(prefix: string, from: number, to: number): Promise<void> {
   const shares = {
     orders: () => true,

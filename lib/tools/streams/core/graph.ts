@@ -72,7 +72,7 @@ export type Step = {
       readonly kind: 'table'
       readonly topic: string
       readonly value: Decoder<unknown>
-      /** The source topic of a repartitioned table. `topic` is then internal, and stateless steps copy the rows to it. */
+      /** The source topic of a repartitioned table. `topic` is internal, and stateless steps copy the rows to it. */
       readonly copyOf?: string
       /** See `TableOptions.history`. */
       readonly historyMs?: number | undefined

@@ -92,8 +92,8 @@ function decodeRecord({ kind, step }: Input, record: InputRecord): DecodedRecord
     error = caught ?? new Error('The record was rejected without a reason.')
   }
   const isIgnored = !hasValue && step.kind !== 'table'
-  // A tombstone or an invalid record has no event time, so it must not hold back its input. Neither must the rows of a repartitioned
-  // table, which are not in time order.
+  // A tombstone or an invalid record has no event time, so it must not hold back its input. Neither must the rows of
+  // a repartitioned table, which are not in time order.
   const isUnordered =
     (isIgnored && header === undefined) ||
     (error !== undefined && kind === 'stream') ||

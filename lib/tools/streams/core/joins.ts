@@ -96,8 +96,29 @@ export function joinWithinStep(
     if (chunk !== undefined && about.time >= time.closedTo) unmatched.add(about.time, key, chunk)
     else if (isLeft || behindMs < retentionMs) emitUnmatched(value, { ...about, window: undefined })
   }
+  const expire = expiry(step, buffer, time, host)
+  return {
+    receive: [(value, about) => receive(0, value, about), (value, about) => receive(1, value, about)],
+    advance: (taskTime) => {
+      time.advance(taskTime)
+      return unmatched.close(taskTime - withinMs - graceMs) && expire(taskTime)
+    },
+    flush: (idleTime) => unmatched.flush(idleTime - withinMs - graceMs),
+    save: time.save,
+  }
+}
+
+/** Returns the function that deletes the chunks whose side has passed their retention. */
+function expiry(
+  step: StepOf<'joinWithin'>,
+  buffer: JoinBuffer,
+  time: StepTime,
+  host: OperatorHost,
+): (taskTime: number) => boolean {
+  const { name, withinMs } = step
+  const retentionMs = ownDelay(step)
   let expiredTo = 1
-  const expire = closeInBatches(
+  return closeInBatches(
     (taskTime) => {
       // The extra half window lets both sides pass the bucket, so that it is normally read only once.
       const to = buffer.bucketAt(taskTime - retentionMs - withinMs / 2)
@@ -111,15 +132,6 @@ export function joinWithinStep(
         host.state.delete(name, bucket, key)
     },
   )
-  return {
-    receive: [(value, about) => receive(0, value, about), (value, about) => receive(1, value, about)],
-    advance: (taskTime) => {
-      time.advance(taskTime)
-      return unmatched.close(taskTime - withinMs - graceMs) && expire(taskTime)
-    },
-    flush: (idleTime) => unmatched.flush(idleTime - withinMs - graceMs),
-    save: time.save,
-  }
 }
 
 /** Returns a key's records with times from `from` to `to` inclusive, and marks left records as matched. */

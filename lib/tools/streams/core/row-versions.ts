@@ -38,7 +38,7 @@ export class RowVersions {
     return this.#chunk(key) !== undefined
   }
 
-  /** Adds the version that was replaced at `until`. Versions keep the topic's order, even if its timestamps decrease. */
+  /** Adds the version that was replaced at `until`. Versions keep the topic's order, even if timestamps decrease. */
   add(key: string, row: StateValue | undefined, until: number): void {
     const newest = this.#chunk(key)
     // A version that was replaced before it began was never valid.

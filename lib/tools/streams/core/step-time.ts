@@ -36,7 +36,7 @@ export type Side = 0 | 1
  * the records of several upstream tasks, where it would depend on which of them is faster.
  */
 export class StepTime {
-  /** The operator has closed everything up to this event time. It is saved, so a longer grace period reopens nothing. */
+  /** The operator has closed everything up to this time. It is saved, so a longer grace period reopens nothing. */
   closedTo: number
   readonly #delayMs: number
   readonly #saved: SavedTimes

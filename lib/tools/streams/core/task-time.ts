@@ -117,7 +117,7 @@ export class TaskTime {
     if (pending !== undefined) {
       const idleAfterMs = this.#idleAfterMs ?? defaultIdleMs
       if (quietMs - pending.quietMs < idleAfterMs) return
-      // Overtaking the slowest busy source would not advance stream time, but could make this source's next records late.
+      // Overtaking the slowest busy source would not advance stream time, but could make this source's records late.
       const busy = this.#sources.filter((other) => other.quietMs < idleAfterMs)
       this.#raise(
         source,

@@ -134,7 +134,7 @@ export class SubtopologyTask implements Task, OperatorHost {
         return simpleStep(step, next)
       case 'keyBy': {
         const { topic, partitions } = findRepartitionTopic(plan, step)
-        this.#markers.push({ topic, partitions, delayMs, horizonMs: resultHorizon(step), last: timeText(-Infinity) })
+        this.#markers.push({ topic, partitions, delayMs, horizonMs: resultHorizon(step), last: '' })
         return rekeyStep(step, topic, delayMs, this)
       }
       case 'join':
@@ -183,11 +183,15 @@ export class SubtopologyTask implements Task, OperatorHost {
       queue.shift()
     }
     const { quietMs } = this.#time
-    const isCaughtUp = this.#queues.every(({ head, isAtEnd }) => isAtEnd && head === undefined)
+    const isCaughtUp = this.#isCaughtUp
     if (isCaughtUp && quietMs !== this.#quietMs && quietMs >= this.#flushAfterMs && this.time > -Infinity)
       this.#flushingTo = this.time + quietMs - this.#flushAfterMs
     if (isCaughtUp || quietMs < this.#quietMs) this.#quietMs = quietMs
     return this.#flush()
+  }
+
+  get #isCaughtUp(): boolean {
+    return this.#queues.every(({ head, isAtEnd }) => isAtEnd && head === undefined)
   }
 
   /** Returns false if it must be called again for the same record. */
@@ -295,6 +299,8 @@ export class SubtopologyTask implements Task, OperatorHost {
   /** Writes a time marker to every partition of each repartition topic if the task's time has changed. */
   #sendTimeMarkers(): void {
     const now = this.time
+    // An empty partition sends a marker too, which commits its offset and makes it appear in the program's status.
+    if (now === -Infinity && !this.#isCaughtUp) return
     for (const marker of this.#markers) {
       // A quiet task may still hold results, so downstream time must not pass the time up to which it has emitted them.
       const flushedMs = Math.max(0, this.#quietMs - this.#flushAfterMs)

@@ -7,7 +7,7 @@ import { parseState } from './state-format.ts'
 import type { StepTime } from './step-time.ts'
 import { closeInBatches, maxClosedPerCall } from './steps.ts'
 
-/** The place of the records with one time in one chunk. It is only a hint: they may have been matched or rolled back. */
+/** The place of the records with one time in one chunk. They may have been matched or rolled back. */
 interface Place {
   readonly time: number
   readonly key: string

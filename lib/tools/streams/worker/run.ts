@@ -2,6 +2,7 @@
 import type { ClientOptions } from '../../../client/api/client-options.ts'
 import { Lifetime } from '../../../client/api/lifetime.ts'
 import { openCluster } from '../../../client/api/open-cluster.ts'
+import { warn } from '../../../common/system-deps.ts'
 import type { Graph } from '../core/graph.ts'
 import { runTasks } from './run-tasks.ts'
 
@@ -16,7 +17,7 @@ export interface RunOptions extends Partial<ClientOptions> {
    * Keeps standby replicas of the state of other processes' tasks, so that this process can take them over immediately.
    */
   readonly standby?: boolean
-  /** Called with status messages, and with warnings about dropped records, which otherwise go to `console.warn`. */
+  /** Called with status messages, and with warnings about dropped records, which otherwise are process warnings. */
   readonly onMessage?: (text: string) => void
   /** Called with each error that is retried. */
   readonly onRetry?: (error: Error) => void
@@ -36,7 +37,7 @@ export async function runProgram(graph: Graph, options: RunOptions = {}): Promis
         stateFolder: stateDir,
         hasStandbys: standby,
         say: onMessage,
-        warn: options.onMessage ?? ((text) => console.warn(`${graph.name}: ${text}`)),
+        warn: options.onMessage ?? ((text) => warn(`${graph.name}: ${text}`)),
         onRetry,
         signal: ended.signal,
       }),

@@ -12,7 +12,7 @@ import org.apache.kafka.streams.kstream.*;
 import org.apache.kafka.streams.state.BuiltInDslStoreSuppliers;
 import org.apache.kafka.streams.state.Stores;
 
-/** Reads one history per line from record.ts, runs it in TopologyTestDriver, and prints one line with its results. */
+/** Reads one history per line from record.fixture.ts, runs it in TopologyTestDriver, and prints one line with its results. */
 public class Recorder {
   public static void main(String[] args) throws Exception {
     Properties config = new Properties();

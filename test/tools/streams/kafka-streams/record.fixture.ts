@@ -1,7 +1,7 @@
 /**
  * Records the results of Kafka Streams. Run it with Node.js 22.18 or later whenever histories.ts generates other input:
  *
- *     CLASSPATH='KAFKA/libs/*' node test/tools/streams/kafka-streams/record.ts
+ *     CLASSPATH='KAFKA/libs/*' node test/tools/streams/kafka-streams/record.fixture.ts
  *
  * The class path needs kafka-streams-test-utils. The committed results are from Kafka 4.4.0.
  * With a seed as its argument, it only prints the results of that history.
