@@ -81,7 +81,7 @@ export function isPlainSpelling(text: string): boolean {
 
 /**
  * Returns the canonical JSON of a value, which identifies its group. Values with the same key are equal. The converse
- * cannot hold for other spellings of a number: "07" and "7" both equal 7, but are different texts.
+ * cannot hold for other spellings of a number: "07" and "7" both equal 7, but are different strings.
  *
  * Persistent queries store these keys, so their format must not change.
  */

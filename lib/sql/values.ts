@@ -42,7 +42,7 @@ export function timeAt(ms: number, nanos: number): Date | null {
   return new ExactTime(ms, date.toISOString().replace('Z', `${String(nanos).padStart(6, '0').replace(/000$/, '')}Z`))
 }
 
-/** A query parses the same texts repeatedly: its literals, and the fields of the current record. */
+/** A query parses the same strings repeatedly: its literals, and the fields of the current record. */
 const recentTimes = new Map<string, Date | null>()
 const maxRecentTimes = 128
 

@@ -24,7 +24,7 @@ export function prepareDuckDb(given: string, { follow, since }: SqlFlags): Execu
     const topics = (await reader.topics()).map(({ name }) => name)
     const text = withTopicNames(given, topics)
     const progress = new Progress()
-    // Records that have spilled to disk must be deleted before the process ends.
+    // Records that have spilled to disk must be deleted before the process exits.
     const terminated = onInterrupt(() => reader.ended.abort(), ['SIGTERM'])
     try {
       await withDatabase(library, signal, async (connection) => {

@@ -97,13 +97,13 @@ export class TableLoader {
     this.#hasOthers ||= !hasFields && value !== null
     const original = hasFields ? record.value?.toString().trimStart() : undefined
     const own = this.#typedColumns.map((name) => [name, name === '_key' ? keyValue(fetched.key) : fetched.headers])
-    const texts = [
+    const strings = [
       this.#use.isTable ? JSON.stringify(storedKeyOf(fetched)) : null,
       value === null ? null : typedJson(this.#types.fields, hasFields ? value : { value }, original),
       this.#needsOriginal && value !== null ? (original ?? wellFormed(textOf(value))) : null,
       own.length === 0 ? null : typedJson(this.#types.builtIn, Object.fromEntries(own) as Value),
     ]
-    for (const text of texts)
+    for (const text of strings)
       if (text === null) appender.appendNull()
       else appender.appendVarchar(text)
     appender.appendDouble(record.timestamp)

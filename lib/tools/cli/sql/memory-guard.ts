@@ -5,8 +5,8 @@ import { memoryLimitBytes } from '../../../platform/memory-limit.ts'
 import { exit, Failure } from '../../common/failure.ts'
 
 /**
- * Above this share of its old generation, V8 may abort the process. Garbage alone does not reach it, because V8 collects
- * at the latest halfway between the live data and the limit.
+ * Above this share of its old generation, V8 may abort the process. Garbage alone does not reach it, because V8
+ * collects at the latest halfway between the live data and the limit.
  */
 const heapShare = 0.8
 /** Record buffers are outside of the heap, so the whole process has a limit too. */

@@ -39,7 +39,9 @@ export class FollowRun {
   readonly #warnings = new WarningLog()
   /** The rows for a join that does not depend on time. Unlike the tables of a program, they are found by any field. */
   readonly #lookup: JoinedRecords | undefined
-  /** The operators store only the numbers of groups, because serializing a percentile for each row would be too slow. */
+  /**
+   * The operators store only the numbers of groups, because serializing a percentile for each row would be too slow.
+   */
   readonly #groups = new Map<unknown, Group>()
   readonly #changed = new Set<Group>()
   /** The record that the task is processing. */

@@ -1,4 +1,4 @@
-/** Rejects the queries that cannot run for ever with bounded state and repeatable results. */
+/** Rejects the queries that cannot run indefinitely with bounded state and repeatable results. */
 import { topicNameProblem } from '../../../common/topic-names.ts'
 import { callsIn, type Query, SqlError, type Statement } from '../../../sql/syntax.ts'
 import type { CompiledQuery } from '../compiled-query.ts'
