@@ -1,4 +1,4 @@
-/** Wire format of the records of streams groups in `__consumer_offsets`. Their keys are those of consumer groups. */
+/** Wire format of the records of streams groups in `__consumer_offsets`. Consumer groups use the same keys. */
 import type { NamedPartitions } from '../common/ids.ts'
 import { partitionsOfTasks } from '../common/streams-groups.ts'
 import { readVersioned } from './prefixed-message.ts'

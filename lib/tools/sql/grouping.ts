@@ -46,7 +46,7 @@ export class Grouping {
     return this.#keyMeanings.length === 0
   }
 
-  /** A text that changes whenever the meaning of a stored group changes. */
+  /** A string that changes whenever the meaning of a stored group changes. */
   get meaning(): string {
     return [...this.#keyMeanings, ...this.#callMeanings].join()
   }

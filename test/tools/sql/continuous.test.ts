@@ -127,7 +127,7 @@ function follow(query: string) {
   return { run, add, warnings }
 }
 
-t.test('--follow counts stored records in any order, and reports a late record at once', async (t) => {
+t.test('--follow counts stored records in any order, and reports a late record immediately', async (t) => {
   const { run, add, warnings } = follow('select count(*) n, median(_value) m from t group by tumble(10m)')
   for (const minutes of [25, 1, 3]) add(0, minutes, minutes)
   t.strictSame(run.take(0), [])

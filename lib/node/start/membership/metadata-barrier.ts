@@ -48,7 +48,7 @@ const resolvingApis = new Map<string, ErrorName>([
   ['AlterShareGroupOffsets', 'COORDINATOR_NOT_AVAILABLE'],
   ['DeleteShareGroupOffsets', 'COORDINATOR_NOT_AVAILABLE'],
 ])
-/** A broker that needs longer is about to lose its leaderships, so its client should try again elsewhere. */
+/** A broker that needs longer is about to lose its leaderships, so its client should retry elsewhere. */
 const resolvingLimitMs: Millis = 1000
 
 /** Returns whether this broker has replayed all changes that were committed before the call. Throws ApiError. */

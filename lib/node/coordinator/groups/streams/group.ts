@@ -84,7 +84,7 @@ export class StreamsGroup extends ReconciledGroup<StreamsMember> implements Grou
     return { ...offset, topicId: subtopologyId === undefined ? '' : taskKey('activeTasks', subtopologyId) }
   }
 
-  /** Returns a function that tells whether both invariants allow a member to hold a task. */
+  /** Returns a function that checks whether both invariants allow a member to hold a task. */
   availableTo(memberId: string): (key: string, partition: number) => boolean {
     let heldInProcess: ReadonlySet<string> | undefined
     return (key, partition) => {

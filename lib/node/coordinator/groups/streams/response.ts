@@ -22,7 +22,7 @@ export function heartbeatResponse(
 ): StreamsHeartbeatResponse {
   const { heartbeatIntervalMs } = op.settingsOf(group.groupId).streams
   const { problem, missingTopics } = resolve(op, group)
-  // Only an operator can solve the other problems, and Kafka Streams derives its patience from the interval.
+  // Only an operator can solve the other problems, and Kafka Streams derives its timeout from the interval.
   const isProgressing = problem === undefined ? group.stateName !== 'Stable' : missingTopics.length > 0
   const { endpointInformationEpoch, partitionsByUserEndpoint } = (group.endpoints ??= endpointsOf(op, group))
   const knowsEndpoints = request.endpointInformationEpoch === endpointInformationEpoch
