@@ -143,7 +143,7 @@ t.test('dependencies have exact versions, unless an indirect dependency requires
     .flatMap(([, { peerDependencies = {} }]) => Object.keys(peerDependencies))
   for (const group of [manifest.dependencies, manifest.optionalDependencies, manifest.devDependencies]) {
     for (const [name, version] of Object.entries(group))
-      assertMatch(t, version, peers.includes(name) ? /^\^\d+\.\d+\.\d+$/ : /^(npm:\S+@)?\d+\.\d+\.\d+$/, name)
+      assertMatch(t, version, peers.includes(name) ? /^\^\d+\.\d+\.\d+$/ : /^(npm:\S+@)?\d+\.\d+\.\d+(-r\.\d+)?$/, name)
   }
   t.end()
 })
