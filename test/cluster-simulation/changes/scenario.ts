@@ -14,7 +14,8 @@ import { World } from '../world/world.ts'
 /** Runs a client against a new cluster. The node `odd` is a follower of the quorum, and has the given trouble. */
 async function withCluster(seed: number, trouble: number | 'paused' | 'dead', client): Promise<void> {
   await current.loadCodecs()
-  let [failure, isDone] = [undefined, false]
+  let failure: Error | undefined
+  let isDone = false
   const fail = (who: string, cause: unknown): void =>
     void (failure ??= new Error(`${who}: ${String(cause)}`, { cause }))
   const world = new World(seed, (owner, error) => fail(owner.name, error))
