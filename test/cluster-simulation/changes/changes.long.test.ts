@@ -2,9 +2,10 @@
 import t from 'tap'
 import { chooseSeed } from '../../support/seed.ts'
 import { loadSimulated } from '../bundle.ts'
+import type * as Scenario from './scenario.ts'
 
 const seed = chooseSeed()
-const { makeChanges, nameRecreatedTopic } = await loadSimulated('changes/scenario.ts', 'changes', [])
+const { makeChanges, nameRecreatedTopic } = await loadSimulated<typeof Scenario>('changes/scenario.ts', 'changes', [])
 const staleIn = (results) => [...new Set(results.filter(({ isStale }) => isStale).map(({ name }) => name))]
 
 for (const delayMs of [0, 60])

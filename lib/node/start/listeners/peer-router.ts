@@ -16,7 +16,7 @@ export interface ReplicaHandlers extends ConnectionListener {
   streamFrame(from: PeerIdentity, frame: Buffer, link: StreamLink): void
 }
 
-/** Handles the requests about transactions, share groups, leadership, repairs and applied changes from other brokers. */
+/** Handles requests about transactions, share groups, leadership, repairs and applied changes from other brokers. */
 export type CoordinatorHandlers = Readonly<
   Record<
     'transaction' | 'share' | 'leadership' | 'repair' | 'applied',

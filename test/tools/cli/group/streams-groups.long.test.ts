@@ -38,7 +38,7 @@ t.test('the commands show the tasks, the partitions and the lag of a group', asy
   )
   await json(`group reset app --topic app:0 --to-offset 1 --execute ${at}`)
   await until('the member has tasks', async () => (await join('app')).activeTasks.length === 2)
-  t.match((await run(`topic describe app-changelog ${at}`)).out, /cleanup.policy.+compact/)
+  assertMatch(t, (await run(`topic describe app-changelog ${at}`)).out, /cleanup.policy.+compact/)
   assertMatch(t, await json(`group list --type streams ${at}`), { groups: [{ group: 'app', state: 'Stable' }] })
   const assignment = ['app', 'app-repartition'].map((topic) => ({ topic, partitions: [0, 1] }))
   assertMatch(t, await json(`group members app ${at}`), {
