@@ -28,8 +28,7 @@ t.test(
         for (const seed of queue) {
           const history = new History(pipeline, seed)
           const faults = await history.run().catch((error: unknown) => [String(error)])
-          if (!t.strictSame(faults, [], repeatRoundCommand(seed)))
-            t.comment(history.trace.map((line) => `${seed}: ${line}`).join('\n'))
+          t.strictSame(faults, [], repeatRoundCommand(seed), { history: history.trace })
           for (const action of history.actions) counts.set(action, (counts.get(action) ?? 0) + 1)
         }
       }

@@ -117,6 +117,19 @@ t.test(
   },
 )
 
+t.test('a table that was dropped before the connector saw it has the key of its successor', options, async (t) => {
+  const { start, settle, task, run } = await scene(t, 'create publication dbz_publication for all tables;')
+  await start()
+  await settle()
+  await task().stop()
+  const create = 'create table brief (id int primary key); alter table brief replica identity full;'
+  await run(`${create} insert into brief values (1); drop table brief; ${create}`)
+  await start()
+  await settle()
+  const keys = task().records.flatMap(({ topic, key }) => (topic === 'shop.public.brief' ? [key.data] : []))
+  t.strictSame(keys, [{ id: 1 }])
+})
+
 t.test('delivers each row of a partition once, whatever has happened to the partition', options, async (t) => {
   const part = (id: number) => `create table part${id} partition of events for values in (${id});`
   const schema = `create table events (id int primary key) partition by list (id); ${[1, 2, 3].map(part).join('')}`

@@ -10,7 +10,10 @@ const [records, clusters] = ['tools/cli/advice/records', 'tools/cli/advice/clust
 const suggested: Readonly<Record<string, { readonly test: string; readonly files: readonly string[] }>> = {
   'backup prune': { test: 'tools/backup/failures', files: ['tools/backup/readers.ts'] },
   'cluster decommission': { test: clusters, files: ['common/health/warnings.ts', 'tools/cli/cluster/rebalance.ts'] },
-  'cluster finalize-upgrade': { test: 'integration/finalize-upgrade', files: ['tools/cli/status/store-notes.ts'] },
+  'cluster finalize-upgrade': {
+    test: 'integration/finalize-upgrade',
+    files: ['node/server/apis/88-streams-group-heartbeat.ts', 'tools/cli/status/store-notes.ts'],
+  },
   'config set topic ${name} cleanup.policy': { test: records, files: ['tools/cli/topic/delete.ts'] },
   'down --wipe': {
     test: clusters,

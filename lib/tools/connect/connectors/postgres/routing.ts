@@ -33,7 +33,9 @@ export async function routeOf(session: Session, relation: Relation, lsn: number)
   if (known?.name === name && known.snapshot?.rows !== 0) reportRenamedColumns(session, relation, known, captured)
   await recorder.loadTypes(client, relation.columns)
   const { schema, table } = captured
-  const events = recorder.eventsOf({ ...relation, schema, table }, keysOf(relation, known ?? parent, former?.keys))
+  // The key of a table that was dropped before a survey saw it is unknown, but consumers expect the key of its topic.
+  const owner = known ?? parent ?? [...ledger.tables.values()].findLast((other) => dotted(other) === name)
+  const events = recorder.eventsOf({ ...relation, schema, table }, keysOf(relation, owner, former?.keys))
   if (events.unsentKeys !== undefined) status.warn(`keys of ${name}`, events.unsentKeys)
   return { name, relation, events }
 }
