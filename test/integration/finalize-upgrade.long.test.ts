@@ -26,6 +26,7 @@ t.test('a node keeps store format 3 until the operator finalizes the upgrade', a
   t.strictSame(JSON.parse(await run('cluster finalize-upgrade --json')), {
     feature: 'samsa.store.version',
     changed: true,
+    alsoEnabled: ['streams.version'],
   })
   await until('the records are in segment files', async () => {
     const [store] = JSON.parse(await run('status --json')).stores

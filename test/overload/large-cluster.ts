@@ -77,9 +77,14 @@ export class LargeCluster {
   /** Sends a request to a broker, by default in the newest version. */
   async send(brokerId: number, api, request, { version = api.versions.max, expects = [] } = {}) {
     let errors = []
+    let disconnects = 0
     const attempt = async () => {
       const wire = await this.wire(brokerId)
-      const response = await wire.request(api, version, request)
+      const response = await wire.request(api, version, request).catch((error: unknown) => {
+        // A broker disconnects its clients if its disk seems slow, as it can on a busy machine.
+        if (!wire.socket.destroyed || disconnects++ > 0) throw error
+      })
+      if (response === undefined) return undefined
       errors = [...new Set(errorsIn(response))].filter((error) => error !== 'NONE' && !expects.includes(error))
       if (errors.length === 0) return response
       if (!errors.every(isRetriable)) throw new Error(`${api.name} failed: ${JSON.stringify(response).slice(0, 500)}`)

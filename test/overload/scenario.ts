@@ -97,6 +97,11 @@ export const steps = {
 const countExpiredLeases = () =>
   processes.nodes.flatMap(({ log }) => log.match(/lost contact with the controller/g) ?? []).length
 
+function problemsOf({ id, running, log }): string {
+  const lines = log.split('\n').filter((line) => !/"level":30|event loop was blocked/.test(line))
+  return [`Node ${id} ${running ? 'is running' : 'has exited'}.`, ...lines.slice(-20)].join('\n')
+}
+
 /** Runs the steps, and yields what the meter has measured during each. */
 export async function* measureSteps(turnMeter: TurnMeter, configs = {}) {
   meter = turnMeter
@@ -116,8 +121,12 @@ export async function* measureSteps(turnMeter: TurnMeter, configs = {}) {
     for (const [name, step] of Object.entries(steps)) {
       const before = countExpiredLeases()
       await step(cluster)
+      if (processes.nodes.some(({ log }) => /closing connection: (unexpected|invalid|unsupported)/.test(log)))
+        throw new Error(`a node could not handle a request of the step "${name}"`)
       yield { name, ...meter.take(), expiredLeases: Math.max(0, countExpiredLeases() - before) }
     }
+  } catch (cause) {
+    throw new Error(`${String(cause)}\n${processes.nodes.map(problemsOf).join('\n')}`, { cause })
   } finally {
     cluster.close()
     await processes.end()

@@ -9,13 +9,15 @@ const maxOperations = 2_000_000
 t.setTimeout(1_800_000)
 
 /**
- * A slow machine must not look like a failed node. A killed node is still detected by its closed connections.
+ * A slow machine must not look like a failed node or member. A killed node is detected by its closed connections.
  * leases.test.ts and turns.bench.ts check the leases with the default timeouts.
  */
 const patientDetectors = {
   'broker.session.timeout.ms': '60000',
   'controller.quorum.fetch.timeout.ms': '30000',
   'replica.lag.time.max.ms': '240000',
+  'group.share.session.timeout.ms': '600000',
+  'group.share.max.session.timeout.ms': '600000',
 }
 
 t.test('every API has a step', async (t) => {
