@@ -76,12 +76,16 @@ export function onLeadersReplaced(
 }
 
 /** Serves the offset lookups of former leaders, and returns the function that makes this broker's own. */
-export function relayLookups(context: BrokerContext, broker: NodeBroker): OffsetLookups['atSuccessor'] {
+export function relayLookups(
+  context: BrokerContext,
+  broker: NodeBroker,
+  lease: LeaseWatch,
+): OffsetLookups['atSuccessor'] {
   const { settings, quorum, runningClock: clock, peerRouter, view, shutdown } = context
   const { health } = view.parts
   assert(health !== undefined, 'the partitions are open before clients are served')
   const askNode = askService(context, 'relay')
-  const lookups = new OffsetLookups({ nodeId: settings.nodeId, clock, quorum, broker, health, askNode })
+  const lookups = new OffsetLookups({ nodeId: settings.nodeId, clock, quorum, broker, health, lease, askNode })
   peerRouter.relayed.lookups = lookups
   shutdown.push(() => void (peerRouter.relayed.lookups = undefined))
   return (lookup) => lookups.atSuccessor(lookup)

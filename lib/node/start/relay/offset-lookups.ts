@@ -13,6 +13,7 @@ import type { AskNode } from '../../broker/transactions/transaction-coordinator-
 import type { OffsetLookup, OffsetResult } from '../../broker/types.ts'
 import type { Quorum } from '../../quorum/types.ts'
 import { type Payload, PeerError } from '../../rpc/types.ts'
+import type { LeaseWatch } from '../membership/lease-watch.ts'
 import { maxInFlight, offsetCodec, requestCodec } from './relay-codec.ts'
 
 interface LookupDeps {
@@ -22,6 +23,7 @@ interface LookupDeps {
   readonly quorum: Pick<Quorum, 'image'>
   readonly broker: Pick<NodeBroker, 'listOffset' | 'hasLed'>
   readonly health: Pick<HealthMonitor, 'standingOf' | 'isRecovered'>
+  readonly lease: Pick<LeaseWatch, 'relay'>
   readonly askNode: AskNode
 }
 
@@ -84,13 +86,15 @@ export class OffsetLookups {
 
   /** Returns the leader, or another broker if the leader is unknown or the link to it is bad. */
   #peerFor(lookup: OffsetLookup): NodeId | undefined {
-    const { nodeId, quorum, health } = this.#deps
+    const { nodeId, quorum, health, lease } = this.#deps
     const { brokers } = quorum.image
     const leader = this.#leaderOf(lookup)
     if (leader === -1) return undefined
     const peers = [leader, ...brokers.keys()].filter((id) => id !== nodeId && brokers.get(id)?.fenced === false)
     return (
       peers.find((id) => health.standingOf(id) === 'good' || health.isRecovered(id)) ??
+      // A peer that has stopped following this broker's outdated leaderships seems slow, although it responds promptly.
+      lease.relay ??
       peers.find((id) => health.standingOf(id) !== 'slow')
     )
   }
