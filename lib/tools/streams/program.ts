@@ -33,7 +33,7 @@ export interface ProgramOptions {
   /**
    * The idle timeout, `5s` by default. A partition that stays quiet for this long does not hold back the others. If all
    * input is quiet for this long, `final`, `leftJoin` and `every` emit their results as if time continued from the last
-   * record. With `false`, results wait for records in every partition that has any.
+   * record. With `false`, results wait for records in every non-empty partition.
    */
   readonly idleAfter?: Duration | false
   /**

@@ -32,7 +32,7 @@ export function finalizeUpgrade(flags: DryRunFlags): Promise<void> {
 }
 
 /**
- * Raises the level of the first feature, and the other levels if the cluster's release has them. The controller
+ * Increases the level of the first feature, and the other levels if the cluster's release has them. The controller
  * rejects this while a node runs an earlier release.
  */
 function enable(
