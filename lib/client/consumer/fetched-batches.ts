@@ -86,7 +86,7 @@ const maxSectionBytes = 512 * 1024 * 1024
 export function fetchedBatches(fetched: FetchedPartition): readonly FetchedBatch[] {
   const { topic, topicId, partition, from, highWatermark } = fetched
   const { batches, corrupt } = splitBatches(fetched.records)
-  if (corrupt) throw corruption(fetched, from, 'a batch with an impossible length')
+  if (corrupt) throw new UnreadableBatchError(fetched, from, 'a batch with an impossible length')
   const waiting = [...fetched.aborted].sort((a, b) => a.firstOffset - b.firstOffset)
   const aborted = new Set<ProducerId>()
   const result: FetchedBatch[] = []
@@ -105,21 +105,24 @@ export function fetchedBatches(fetched: FetchedPartition): readonly FetchedBatch
 
 function checkBatch(fetched: FetchedPartition, bytes: Buffer): void {
   if (magic(bytes) !== 2)
-    throw corruption(
+    throw new UnreadableBatchError(
       fetched,
-      fetched.from,
+      baseOffset(bytes),
       `a batch in the old format v${magic(bytes)}, which this client does not support`,
     )
-  if (bytes.length < batchHeaderBytes) throw corruption(fetched, fetched.from, 'a truncated batch')
+  if (bytes.length < batchHeaderBytes) throw new UnreadableBatchError(fetched, fetched.from, 'a truncated batch')
   if (computedCrc(bytes) !== storedCrc(bytes))
-    throw corruption(fetched, nextOffset(bytes) - 1, 'a batch with a wrong checksum')
+    throw new UnreadableBatchError(fetched, nextOffset(bytes) - 1, 'a batch with a wrong checksum')
 }
 
-function corruption(fetched: FetchedPartition, offset: Offset, what: string): ClientError {
-  return new ClientError(
-    'corrupt',
-    `Partition ${fetched.partition} of "${fetched.topic}" holds ${what}, at or before offset ${offset}.`,
-  )
+/** A fetched batch is corrupt, or has an unsupported format. */
+export class UnreadableBatchError extends ClientError {
+  readonly topic: string
+
+  constructor({ topic, partition }: NamedPartition, offset: Offset, what: string) {
+    super('corrupt', `Partition ${partition} of "${topic}" holds ${what}, at or before offset ${offset}.`)
+    this.topic = topic
+  }
 }
 
 function isAbortMarker(bytes: Buffer): boolean {

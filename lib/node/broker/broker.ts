@@ -404,7 +404,7 @@ function clientRequests(
     endOffsetForEpoch: (topicPartition, leaderEpoch, currentLeaderEpoch) =>
       endOffsetForEpoch(replicas, topicPartition, leaderEpoch, currentLeaderEpoch),
     deleteRecords: (topicPartition, offset, timeoutMs) => deleteRecords(replicas, topicPartition, offset, timeoutMs),
-    restoreRecords: (request) => restoreRecords({ replicas, logs, clock }, request),
+    restoreRecords: (request) => restoreRecords({ replicas, logs }, request),
     nextProducerId: () => producerIds.next(),
     *replicaSizes() {
       for (const { topicPartition, sizeBytes, offsetLag } of replicas.all())

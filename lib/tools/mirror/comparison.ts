@@ -1,15 +1,15 @@
 /** Compares a partition with its copy, record by record, and continues as both logs grow. */
 import { createHash } from 'node:crypto'
-import type { Cluster } from '../../client/cluster.ts'
-import { type ConsumedRecord, decodeBatch, type FetchedBatch } from '../../client/consumer/fetched-batches.ts'
+import type { ConsumedRecord } from '../../client/consumer/fetched-batches.ts'
 import type { Range } from '../../client/consumer/ranges.ts'
 import { ResponseError } from '../../client/errors.ts'
 import type { NamedPartition } from '../../client/topic-partition.ts'
 import type { Millis, Offset } from '../../common/ids.ts'
-import { exit, Failure } from '../common/failure.ts'
 import type { PartitionProgress } from './progress.ts'
-import { readLog } from './read-log.ts'
+import { RecordReader } from './read-log.ts'
 import { inTarget, partitionName, type Route } from './route.ts'
+import type { ComparedLog } from './time-lookups.ts'
+import { topicConflict, type TopicFailure } from './topic-failure.ts'
 
 /** The limit for the keys of one partition whose later record has not been seen yet. */
 const maxOutdatedKeys = 2_000_000
@@ -25,11 +25,16 @@ export class Comparison {
   readonly #isCompacted: boolean
   /** The offsets of records that only the target has, by key. Each needs a later record that explains its removal. */
   readonly #outdated = new Map<string, Offset>()
+  readonly #times = { oldest: Infinity, newest: -1 }
 
   constructor(route: Route, { topic, partition, isCompacted }: NamedPartition & { readonly isCompacted: boolean }) {
     this.#route = route
     this.#from = { topic, partition }
     this.#isCompacted = isCompacted
+  }
+
+  get compared(): ComparedLog {
+    return { ...this.#from, ...this.#times, end: this.position }
   }
 
   /** Compares the records that both logs have gained. Also throws KafkaError. */
@@ -71,6 +76,8 @@ export class Comparison {
       const field = differingField(original, copy)
       if (field !== undefined) throw this.#difference(copy.offset, `the records have different ${field}`)
       this.records++
+      this.#times.oldest = Math.min(this.#times.oldest, Math.max(0, copy.timestamp))
+      this.#times.newest = Math.max(this.#times.newest, copy.timestamp)
       original = originals.buffered() ?? (await originals.read())
     }
     if (original !== undefined) throw this.#difference(original.offset, 'the target lacks the record')
@@ -83,11 +90,21 @@ export class Comparison {
       throw this.#difference(offset, 'the source has compacted too many keys since they were copied to check them all')
   }
 
-  #difference(offset: Offset, reason: string): Failure {
-    return new Failure(exit.conflict, `${partitionName(this.#from)} differs at offset ${offset}: ${reason}.`, {
-      advice: 'Keep the producers on the source. Delete the topic in the target, and run the mirror again.',
-    })
+  #difference(offset: Offset, reason: string): TopicFailure {
+    return topicConflict(this.#from.topic, 'reset', `${partitionName(this.#from)} differs at offset ${offset}: ${reason}.`)
   }
+}
+
+/** Returns the offset of the first source record in a range that the copy lacks or has changed, or the range's end. */
+export async function firstUncopied(route: Route, range: Range, timeoutMs: Millis): Promise<Offset> {
+  const originals = new RecordReader(route.source, range, timeoutMs)
+  const copies = new RecordReader(route.target, { ...range, ...inTarget(route, range) }, timeoutMs)
+  let copy = await copies.read()
+  for (let next = await originals.read(); next !== undefined; next = originals.buffered() ?? (await originals.read())) {
+    while (copy !== undefined && copy.offset < next.offset) copy = copies.buffered() ?? (await copies.read())
+    if (copy?.offset !== next.offset || differingField(next, copy) !== undefined) return next.offset
+  }
+  return range.to
 }
 
 function digest(key: Buffer): string {
@@ -108,30 +125,3 @@ function isSame(a: Buffer | null, b: Buffer | null): boolean {
   return a === null || b === null ? a === b : a.equals(b)
 }
 
-/** Reads records one by one. `buffered` avoids a promise for each record. */
-class RecordReader {
-  readonly #responses: ReturnType<typeof readLog>
-  #records = recordsOf([])
-
-  constructor(cluster: Cluster, range: Range, timeoutMs: Millis) {
-    this.#responses = readLog(cluster, range, timeoutMs)
-  }
-
-  buffered(): ConsumedRecord | undefined {
-    return this.#records.next().value
-  }
-
-  async read(): Promise<ConsumedRecord | undefined> {
-    for (;;) {
-      const record = this.buffered()
-      if (record !== undefined) return record
-      const response = await this.#responses.next()
-      if (response.done === true) return undefined
-      this.#records = recordsOf(response.value)
-    }
-  }
-}
-
-function* recordsOf(batches: readonly FetchedBatch[]): Generator<ConsumedRecord, undefined> {
-  for (const batch of batches) yield* decodeBatch(batch).records
-}

@@ -8,15 +8,17 @@ import { releaseTopics } from '../backup/restore/topics.ts'
 import { exit, Failure } from '../common/failure.ts'
 import { Comparison } from './comparison.ts'
 import { type GroupState, groupStateTexts, readGroupStates } from './group-states.ts'
-import { Mirror } from './mirror.ts'
+import { Mirror, type MirrorOptions } from './mirror.ts'
 import { hasOpenTransaction, type PartitionProgress, readProgress } from './progress.ts'
 import { inTarget, partitionName, type Route, writeCutoverMarks } from './route.ts'
+import { compareLookups } from './time-lookups.ts'
 
 /** The topics of a cutover, and its dialogue with the operator. */
-export interface CutoverOptions extends Route {
+export interface CutoverOptions extends Route, Pick<MirrorOptions, 'onClearedTimestamp'> {
   /** The reservation of each source topic. */
   readonly reservations: ReadonlyMap<string, string>
   readonly compacted: ReadonlySet<string>
+  readonly comparesLookups: boolean
   /** How long the source must have had no writes. */
   readonly quietMs: Millis
   readonly timeoutMs: Millis
@@ -62,6 +64,7 @@ export class Cutover {
     await this.#whileCopying(async () => {
       await this.#measure()
       await this.#compareToStableOffsets()
+      await this.#compareLookups()
       await this.#requireFullIsrs()
       await this.#compareUntil(this.#options.confirm())
       await this.#requireQuietSource()
@@ -90,6 +93,7 @@ export class Cutover {
     await loadCodecs()
     await this.#measure()
     await this.#compare()
+    await this.#compareLookups()
     await this.#requireFullIsrs()
   }
 
@@ -153,6 +157,11 @@ export class Cutover {
     return forEachLimited(this.#partitions, concurrentPartitions, (partition) =>
       this.#comparisonOf(partition).advance(partition, this.#options.timeoutMs),
     )
+  }
+
+  async #compareLookups(): Promise<void> {
+    const logs = Array.from(this.#comparisons.values(), ({ compared }) => compared)
+    if (this.#options.comparesLookups) await compareLookups(this.#options, logs, this.#options.timeoutMs)
   }
 
   /** Waits until the target has the source's current bounds, and everything between them is compared. */

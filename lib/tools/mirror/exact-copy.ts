@@ -9,11 +9,11 @@ import type { Millis, Offset } from '../../common/ids.ts'
 import { clearDeleteHorizon, clearProducer } from '../../common/record-batch.ts'
 import { mergeBatches, type MergeRules } from '../../protocol/records/merge.ts'
 import { appendRestored, requestBatches } from '../backup/restore/records.ts'
-import { exit, Failure } from '../common/failure.ts'
 import type { Backlog, PartitionCopy } from './partition-mirror.ts'
 import type { PartitionProgress } from './progress.ts'
-import { partitionName, reservedTopicId } from './route.ts'
+import { inTarget, partitionName, reservedTopicId, type Route } from './route.ts'
 import type { SourcePosition } from './stored-position.ts'
+import { topicConflict, type TopicFailure } from './topic-failure.ts'
 
 /** A short timeout lets the mirror notice that a cutover has released the topic, which gives a retriable error. */
 const timeoutMs: Millis = 5000
@@ -21,27 +21,23 @@ const timeoutMs: Millis = 5000
 const requestBytes = 3 << 20
 
 /** Creates the failure for a source partition that no longer has the records that were copied. */
-export function divergence(from: NamedPartition): Failure {
-  return new Failure(
-    exit.conflict,
-    `${partitionName(from)} was truncated or recreated in the source, so its copy differs.`,
-    {
-      advice: 'Delete the topic in the target, and run the mirror again to copy it from the start.',
-    },
-  )
+export function divergence(from: NamedPartition): TopicFailure {
+  return topicConflict(from.topic, 'reset', `${partitionName(from)} was truncated or recreated in the source, so its copy differs.`)
 }
 
 export class ExactCopy implements PartitionCopy {
   /** With larger batches, a request carries at least a megabyte without any merging. */
   readonly mergeRules: MergeRules = { smallBytes: 1024, mergedBytes: 64 * 1024, keepsAppendTime: true }
   readonly #cluster: Cluster
+  readonly #from: NamedPartition
   readonly #to: NamedPartition
   readonly #reservation: string
   #end: Offset = 0
 
-  constructor(cluster: Cluster, to: NamedPartition, reservation: string) {
-    this.#cluster = cluster
-    this.#to = to
+  constructor(route: Route, from: NamedPartition, reservation: string) {
+    this.#cluster = route.target
+    this.#from = from
+    this.#to = inTarget(route, from)
     this.#reservation = reservation
   }
 
@@ -55,7 +51,7 @@ export class ExactCopy implements PartitionCopy {
     const portion = backlog.take(requestBytes, requestBatches)
     if (portion === undefined) return
     const { offset: endOffset, topicId } = portion.next
-    if (topicId !== reservedTopicId(this.#reservation)) throw divergence(this.#to)
+    if (topicId !== reservedTopicId(this.#reservation)) throw divergence(this.#from)
     while (this.#end < endOffset) {
       // Another mirror may have written some of these records, in batches with other boundaries.
       const batches = mergeBatches(portion.batches, this.#end, { ...this.mergeRules, smallBytes: 0 })

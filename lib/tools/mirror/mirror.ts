@@ -5,22 +5,26 @@
 import { earliestTimestamp, listOffsets } from '../../client/admin/offsets.ts'
 import type { Truncation } from '../../client/api/records.ts'
 import { truncationText } from '../../client/consumer/consumer-options.ts'
+import { type FetchedBatch, UnreadableBatchError } from '../../client/consumer/fetched-batches.ts'
 import { Fetcher } from '../../client/consumer/fetcher.ts'
 import { GroupConsumer } from '../../client/consumer/group-consumer.ts'
 import { LeaderEpochs } from '../../client/consumer/leader-epochs.ts'
 import type { Assignment } from '../../client/consumer/position.ts'
-import { isTransient, KafkaError, TransactionError } from '../../client/errors.ts'
+import { isTransient, KafkaError, ResponseError, TransactionError } from '../../client/errors.ts'
 import { type NamedPartition, partitionKey } from '../../client/topic-partition.ts'
 import type { Millis, Offset } from '../../common/ids.ts'
+import { baseOffset } from '../../common/record-batch.ts'
 import { delay } from '../../io/delay.ts'
 import { loadCodecs } from '../../protocol/records/codecs.ts'
 import { type Failure, failureOf } from '../common/failure.ts'
 import { divergence, ExactCopy } from './exact-copy.ts'
 import { GroupTranslator, type Translation } from './group-translator.ts'
-import { PartitionMirror } from './partition-mirror.ts'
+import { clearInvalidTimestamps, firstInvalidTimestamp } from './invalid-timestamps.ts'
+import { type InFlight, PartitionMirror } from './partition-mirror.ts'
 import { lagOf, type PartitionProgress, readProgress } from './progress.ts'
 import { RenumberedCopy, type RenumberingOptions } from './renumbered-copy.ts'
-import { inTarget, partitionName } from './route.ts'
+import { partitionName } from './route.ts'
+import { affectsAllTopics, failureIn, TopicFailure } from './topic-failure.ts'
 
 /** The source, target and settings of a mirror. */
 export interface MirrorOptions extends RenumberingOptions {
@@ -31,6 +35,8 @@ export interface MirrorOptions extends RenumberingOptions {
   readonly isAlone?: boolean
   /** The pause between two measurements of the lag. */
   readonly measureMs?: Millis
+  /** If set, invalid timestamps are cleared, and this function is told of the first one in each partition. */
+  readonly onClearedTimestamp?: ((message: string) => void) | undefined
   readonly onRetry: (error: Error) => void
 }
 
@@ -53,6 +59,7 @@ interface Task {
   readonly from: NamedPartition
   readonly mirror: PartitionMirror
   readonly epochs: LeaderEpochs
+  hasClearedTimestamps?: true
 }
 
 const timeoutMs = 30_000
@@ -72,6 +79,8 @@ const failureGapMs = 300_000
 
 /** A mirror process. It joins its group on construction. */
 export class Mirror {
+  /** The first failure of each topic. Any failure ends `run`, and a new mirror can continue with the other topics. */
+  readonly failedTopics = new Map<string, TopicFailure>()
   readonly #options: MirrorOptions
   readonly #consumer: Fetcher
   readonly #members: GroupConsumer
@@ -148,7 +157,7 @@ export class Mirror {
     }
   }
 
-  /** Copies records until `close` is called. Throws KafkaError, Failure, and any error that `change` throws. */
+  /** Copies records until `close` is called. Throws TopicFailure, Failure and KafkaError. */
   async run(): Promise<void> {
     const translator = new GroupTranslator(this.#options, this.#options.topics)
     this.#translating = this.#repeat(translateMs, async () => {
@@ -185,9 +194,28 @@ export class Mirror {
     for (;;) {
       const batches = await this.#consumer.nextBatches()
       if (batches?.[0] === undefined) return
-      this.#tasks.get(partitionKey(batches[0]))?.mirror.add(batches)
+      const task = this.#tasks.get(partitionKey(batches[0]))
+      try {
+        task?.mirror.add(this.#withValidTimestamps(task, batches))
+      } catch (error) {
+        const end = baseOffset((batches.at(-1) ?? batches[0]).bytes)
+        throw new UnreadableBatchError(batches[0], end, `a batch that cannot be decoded (${String(error)})`)
+      }
       while (!this.#isClosed && this.#heldBytes() > maxHeldBytes) await this.#options.source.delay(5)
     }
+  }
+
+  #withValidTimestamps(task: Task, batches: readonly FetchedBatch[]): readonly FetchedBatch[] {
+    const { onClearedTimestamp } = this.#options
+    if (onClearedTimestamp === undefined) return batches
+    return batches.map((batch) => {
+      const invalid = batch.skipped ? undefined : firstInvalidTimestamp(batch.bytes)
+      if (invalid === undefined) return batch
+      if (task.hasClearedTimestamps !== true)
+        onClearedTimestamp(`Clearing invalid timestamps in ${partitionName(batch)}, from offset ${invalid.offset} on.`)
+      task.hasClearedTimestamps = true
+      return { ...batch, bytes: clearInvalidTimestamps(batch.bytes) }
+    })
   }
 
   #heldBytes(): number {
@@ -243,9 +271,9 @@ export class Mirror {
     const copy =
       reservation === undefined
         ? new RenumberedCopy(options, from)
-        : new ExactCopy(options.target, inTarget(options, from), reservation)
+        : new ExactCopy(options, from, reservation)
     const mirror = new PartitionMirror(copy, {
-      onFailure: (error) => void this.#retry(from, error),
+      onFailure: (error, inFlight) => void this.#retry(from, error, inFlight),
       onCopied: (records, bytes) => {
         this.#failures.delete(key)
         this.#records += records
@@ -278,12 +306,12 @@ export class Mirror {
   }
 
   /** Restarts a partition from its stored position, unless it has been reassigned to another process. */
-  async #retry(from: NamedPartition, error: unknown): Promise<void> {
+  async #retry(from: NamedPartition, error: unknown, inFlight?: InFlight): Promise<void> {
     const key = partitionKey(from)
     const last = this.#failures.get(key)
     const count = last !== undefined && this.#now() - last.at < failureGapMs ? last.count + 1 : 1
     this.#failures.set(key, { count, at: this.#now() })
-    if (!isRetriable(error) || count > maxFailures) return this.#fail(error)
+    if (!isRetriable(error) || count > maxFailures) return this.#fail(copyFailure(from, error, inFlight))
     this.#options.onRetry(error as Error)
     await this.#stop([from])
     await this.#options.target.delay(retryMs)
@@ -329,7 +357,9 @@ export class Mirror {
     return start?.offset ?? 0
   }
 
-  #fail(error: unknown): void {
+  #fail(cause: unknown): void {
+    const error = withTopic(cause, this.#options.topics)
+    if (error instanceof TopicFailure && !this.failedTopics.has(error.topic)) this.failedTopics.set(error.topic, error)
     this.#failure ??= error instanceof Error ? error : new Error(String(error))
     void this.close()
   }
@@ -346,4 +376,25 @@ function isRetriable(error: unknown): boolean {
     error instanceof TransactionError ||
     ['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH'].includes(error.code)
   )
+}
+
+/** Attributes an error of a request for many topics to the topic that it names. */
+function withTopic(error: unknown, topics: readonly string[]): unknown {
+  if (error instanceof UnreadableBatchError) return new TopicFailure(error.topic, 'rewrite', failureOf(error))
+  const topic = error instanceof ResponseError ? error.about.topic : undefined
+  return topic !== undefined && topics.includes(topic) && !affectsAllTopics(error) ? failureIn(topic, error) : error
+}
+
+/** Names the partition and the offset at which a copy has failed. */
+function copyFailure(from: NamedPartition, error: unknown, inFlight: InFlight | undefined): unknown {
+  if (error instanceof TopicFailure || affectsAllTopics(error)) return error
+  const failure = failureOf(error)
+  const isRejected = failure.cause instanceof KafkaError && ['INVALID_RECORD', 'INVALID_TIMESTAMP'].includes(failure.cause.code)
+  const invalid = isRejected ? inFlight?.invalid : undefined
+  if (invalid !== undefined) {
+    const message = `the target rejects the timestamp ${invalid.timestamp} at offset ${invalid.offset} of ${partitionName(from)}.`
+    return new TopicFailure(from.topic, 'clear-timestamps', failure.with({ message }))
+  }
+  const place = inFlight === undefined ? '' : ` from offset ${inFlight.offset} on`
+  return failureIn(from.topic, failure.with({ message: `cannot copy ${partitionName(from)}${place}: ${failure.message}` }))
 }

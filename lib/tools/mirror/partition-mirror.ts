@@ -1,8 +1,9 @@
 /** Queues the fetched batches of one partition, and passes them to the copy in the target, one step at a time. */
 import type { FetchedBatch } from '../../client/consumer/fetched-batches.ts'
 import { type Offset, zeroUuid } from '../../common/ids.ts'
-import { nextOffset, partitionLeaderEpoch, recordCount } from '../../common/record-batch.ts'
+import { baseOffset, nextOffset, partitionLeaderEpoch, recordCount } from '../../common/record-batch.ts'
 import { mergeBatches, type MergeRules } from '../../protocol/records/merge.ts'
+import { firstInvalidTimestamp } from './invalid-timestamps.ts'
 import type { PartitionProgress } from './progress.ts'
 import type { SourcePosition } from './stored-position.ts'
 
@@ -32,9 +33,15 @@ export interface PartitionCopy {
   translate(offset: Offset): Offset
 }
 
+/** Describes the batches in flight for error messages. A producer overwrites their offsets in place. */
+export interface InFlight {
+  readonly offset: Offset
+  readonly invalid: ReturnType<typeof firstInvalidTimestamp>
+}
+
 interface PartitionListener {
   /** Called at most once, when the copy fails. */
-  readonly onFailure: (error: unknown) => void
+  readonly onFailure: (error: unknown, inFlight: InFlight | undefined) => void
   /** Called after each step, with the records and bytes that it has copied. */
   readonly onCopied: (records: number, bytes: number) => void
 }
@@ -47,6 +54,7 @@ export class PartitionMirror implements Backlog {
   #queue: { readonly batch?: Buffer; readonly next: SourcePosition }[] = []
   #taken = { records: 0, bytes: 0 }
   #progress: PartitionProgress | undefined
+  #inFlight: InFlight | undefined
   #writingBytes = 0
   #isStopped = false
   #wake: (() => void) | undefined
@@ -108,6 +116,8 @@ export class PartitionMirror implements Backlog {
       count++
     }
     this.queuedBytes -= bytes
+    const [invalid] = batches.flatMap((batch) => firstInvalidTimestamp(batch) ?? [])
+    if (batches[0] !== undefined) this.#inFlight = { offset: this.#inFlight?.offset ?? baseOffset(batches[0]), invalid: this.#inFlight?.invalid ?? invalid }
     this.#writingBytes = bytes
     this.#taken.bytes += bytes
     const next = this.#queue.splice(0, count).at(-1)?.next
@@ -133,13 +143,14 @@ export class PartitionMirror implements Backlog {
         else if (progress === undefined) await new Promise<void>((resolve) => (this.#wake = resolve))
       }
     } catch (error) {
-      if (!this.#isStopped) this.#listener.onFailure(error)
+      if (!this.#isStopped) this.#listener.onFailure(error, this.#inFlight)
     }
   }
 
   async #step(): Promise<void> {
     this.#taken = { records: 0, bytes: 0 }
     await this.copy.step(this)
+    this.#inFlight = undefined
     this.#writingBytes = 0
     this.#listener.onCopied(this.#taken.records, this.#taken.bytes)
   }

@@ -8,7 +8,7 @@ import { withTimeLimit } from '../../client/time-limit.ts'
 import { type NamedPartition, partitionKey } from '../../client/topic-partition.ts'
 import { type Millis, type Offset, zeroUuid } from '../../common/ids.ts'
 import { inTarget, type Route } from './route.ts'
-import { parsePosition, type StoredPosition } from './stored-position.ts'
+import { parsePosition, type StoredPosition, translateStored } from './stored-position.ts'
 
 interface Bounds {
   readonly start: Offset
@@ -75,7 +75,7 @@ export async function readProgress(
     const stored = positions?.get(partitionKey(inTarget(route, from)))
     const isCurrent = stored !== undefined && (stored.offset === 0 || [zeroUuid, topicId].includes(stored.topicId))
     if (!isCurrent) return { ...common, position: undefined, translate: () => undefined }
-    return { ...common, position: stored.offset, translate: (offset) => stored.offsets?.translate(offset) }
+    return { ...common, position: stored.offset, translate: (offset) => translateStored(stored, offset) }
   })
 }
 

@@ -1,11 +1,12 @@
 /** Reads a range of one partition without long polls, so that many readers can share a connection. */
 import type { Cluster } from '../../client/cluster.ts'
 import { batchesOf, fetchOnce } from '../../client/consumer/fetch-once.ts'
-import type { FetchedBatch } from '../../client/consumer/fetched-batches.ts'
+import { type ConsumedRecord, decodeBatch, type FetchedBatch } from '../../client/consumer/fetched-batches.ts'
 import type { Range } from '../../client/consumer/ranges.ts'
 import { checkCode, ClientError, isTransient } from '../../client/errors.ts'
 import type { Millis } from '../../common/ids.ts'
 import { baseOffset, nextOffset } from '../../common/record-batch.ts'
+import { clearInvalidTimestamps } from './invalid-timestamps.ts'
 import { partitionName } from './route.ts'
 
 const maxBytes = 1 << 20
@@ -44,4 +45,33 @@ async function fetchFrom(cluster: Cluster, range: Range): Promise<readonly Fetch
     cluster.markStale(topic)
     throw error
   }
+}
+
+/** Reads records one by one. `buffered` avoids a promise for each record. */
+export class RecordReader {
+  readonly #responses: ReturnType<typeof readLog>
+  #records = recordsOf([])
+
+  constructor(cluster: Cluster, range: Range, timeoutMs: Millis) {
+    this.#responses = readLog(cluster, range, timeoutMs)
+  }
+
+  buffered(): ConsumedRecord | undefined {
+    return this.#records.next().value
+  }
+
+  async read(): Promise<ConsumedRecord | undefined> {
+    for (;;) {
+      const record = this.buffered()
+      if (record !== undefined) return record
+      const response = await this.#responses.next()
+      if (response.done === true) return undefined
+      this.#records = recordsOf(response.value)
+    }
+  }
+}
+
+function* recordsOf(batches: readonly FetchedBatch[]): Generator<ConsumedRecord, undefined> {
+  // A copy can only have such a batch in its cleared form.
+  for (const batch of batches) yield* decodeBatch({ ...batch, bytes: clearInvalidTimestamps(batch.bytes) }).records
 }

@@ -18,8 +18,10 @@ import { OffsetMap } from './offset-map.ts'
 import type { Backlog, PartitionCopy } from './partition-mirror.ts'
 import type { PartitionProgress } from './progress.ts'
 import { readLog } from './read-log.ts'
+import { idOf } from './read-migrations.ts'
 import { inTarget, partitionName, type Route } from './route.ts'
-import { parsePosition, positionMetadata, type SourcePosition, type StoredPosition } from './stored-position.ts'
+import { isOfRollback, parsePosition, positionMetadata, type SourcePosition, type StoredPosition } from './stored-position.ts'
+import { topicConflict, TopicFailure } from './topic-failure.ts'
 
 /** The settings of a mirror that renumbers records. */
 export interface RenumberingOptions extends Route {
@@ -50,6 +52,9 @@ export class RenumberedCopy implements PartitionCopy {
   readonly #from: NamedPartition
   readonly #to: NamedPartition
   readonly #writer: PositionWriter
+  /** In a rollback, the offset below which both logs are equal. */
+  readonly #sharedEnd: Offset | undefined
+  #appendedFrom: Offset | undefined
   #position: SourcePosition = { offset: 0, leaderEpoch: -1, topicId: zeroUuid }
   #offsets = OffsetMap.from(0, 0)
   /** The end that the target has if no other producer has written to it. */
@@ -66,6 +71,7 @@ export class RenumberedCopy implements PartitionCopy {
     this.#options = options
     this.#from = from
     this.#to = inTarget(options, from)
+    this.#sharedEnd = options.sharedEnds?.get(partitionKey(from))
     const onOutcome = ({ error, records, baseOffset: base }: BatchOutcome): void => {
       if (error !== undefined) return
       this.#written = { records: this.#written.records + records, end: Math.max(this.#written.end, base + records) }
@@ -76,13 +82,13 @@ export class RenumberedCopy implements PartitionCopy {
   }
 
   async open(first: Offset): Promise<SourcePosition> {
-    const { target, sharedEnds, change, appends } = this.#options
+    const { source, target, change, appends } = this.#options
     // Fence any earlier mirror of this partition.
     await this.#writer.begin()
     await this.#writer.abort()
     const stored = await this.#stored()
     const [range] = (await wholeRanges(target, [this.#to], timeoutMs, 'readUncommitted')) as [Range]
-    const shared = sharedEnds?.get(partitionKey(this.#from))
+    const shared = this.#sharedEnd
     // An older position shows its last record only if each source record became one record.
     const mappedEnd = change === undefined ? stored?.offsets?.translate(Infinity) : undefined
     const knownEnd = stored === undefined ? (shared ?? 0) : (stored.writtenEnd ?? mappedEnd ?? range.to)
@@ -91,7 +97,8 @@ export class RenumberedCopy implements PartitionCopy {
       this.#options.onProblem(
         `${partitionName(this.#to)} has lost the copied records from offset ${range.to} on in the target.`,
       )
-    this.#position = stored ?? { offset: shared ?? first, leaderEpoch: -1, topicId: zeroUuid }
+    this.#position = stored ?? { offset: shared ?? first, leaderEpoch: -1, topicId: idOf(source, this.#from.topic) }
+    if (shared !== undefined) this.#appendedFrom = Math.min(stored?.appendedFrom ?? Infinity, appends === true ? knownEnd : Infinity)
     this.#offsets =
       stored?.offsets ??
       OffsetMap.from(0, 0).with([
@@ -116,7 +123,7 @@ export class RenumberedCopy implements PartitionCopy {
   }
 
   translate(offset: Offset): Offset {
-    return this.#offsets.translate(offset)
+    return Math.min(this.#offsets.translate(offset), this.#appendedFrom ?? Infinity)
   }
 
   async #commit(backlog: Backlog | undefined): Promise<void> {
@@ -130,7 +137,7 @@ export class RenumberedCopy implements PartitionCopy {
       const { offset, leaderEpoch, topicId } = next
       const offsets = this.#offsets.with(runs)
       await this.#writer.commit([
-        { ...this.#to, offset, leaderEpoch, metadata: positionMetadata(offsets, topicId, end) },
+        { ...this.#to, offset, leaderEpoch, metadata: positionMetadata(offsets, topicId, end, this.#appendedFrom) },
       ])
       this.#offsets = offsets
       this.#position = next
@@ -186,16 +193,19 @@ export class RenumberedCopy implements PartitionCopy {
       throw new ClientError('closed', `Another mirror has taken over ${name}.`)
     if (stored !== undefined && !isTransactional)
       return onProblem(`${name} has duplicates or records of another producer in the target, from offset ${offset} on.`)
+    if (this.#sharedEnd !== undefined)
+      throw topicConflict(this.#from.topic, 'append-rest', `a producer has written to ${name} in the target since the cutover, at offset ${offset}.`)
     const problem =
       stored === undefined
         ? `${name} already has records in the target, but group "${groupId}" has no position there: it has expired, or the records have another origin.`
         : `${name} has a record at offset ${offset} in the target that this mirror did not write, so moved groups could skip records.`
-    throw new Failure(exit.conflict, problem, {
+    const failure = new Failure(exit.conflict, problem, {
       advice: [
-        'Stop other producers, and any mirror in the opposite direction. Then delete the topic in the target, or choose another name with --rename.',
+        'Stop other producers, and any mirror in the opposite direction.',
         `--append ${stored === undefined ? 'adds all records of the source' : 'continues'} anyway, but copies no group offsets.`,
       ].join('\n'),
     })
+    throw new TopicFailure(this.#from.topic, 'rename', failure)
   }
 
   async #firstRecord(range: Range): Promise<Offset | undefined> {
@@ -205,9 +215,11 @@ export class RenumberedCopy implements PartitionCopy {
   }
 
   async #stored(): Promise<StoredPosition | undefined> {
-    const { target, groupId } = this.#options
+    const { source, target, groupId } = this.#options
     const [commit] = await fetchOffsets(new GroupCoordinator(target, groupId), [this.#to], timeoutMs)
-    return commit && parsePosition(commit)
+    const stored = commit && parsePosition(commit)
+    if (stored === undefined || this.#sharedEnd === undefined) return stored
+    return isOfRollback(stored, this.#sharedEnd, idOf(source, this.#from.topic)) ? stored : undefined
   }
 
   #now(): Millis {

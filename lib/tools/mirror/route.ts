@@ -31,10 +31,10 @@ export function partitionName({ topic, partition }: NamedPartition): string {
 
 /** Whether a group belongs to the mirror itself. */
 export function isOwnGroup(route: Route, groupId: string): boolean {
-  return groupId === route.groupId || groupId === cutoverGroup(route.groupId)
+  return [route.groupId, cutoverGroup(route.groupId), parkingGroup(route.groupId)].includes(groupId)
 }
 
-/** Whether an offset is the position or cutover mark of any mirror. It describes another log, and is never copied. */
+/** Whether an offset is a position, mark or note of any mirror. It describes another log, and is never copied. */
 export function isMirrorOffset({ metadata }: CommittedOffset): boolean {
   return metadata.endsWith(`@${retainMarker}`) || metadata.startsWith(`${retainMarker} mirror:`)
 }
@@ -55,6 +55,11 @@ export function reservationFor(clusterId: string | null, topicId: TopicId): stri
   return `mirror:${clusterId}:${topicId}`
 }
 
+/** Whether a mirror has set this value of `samsa.restoring`. */
+export function isMirrorReservation(reservation: string): boolean {
+  return reservation.startsWith('mirror:')
+}
+
 /** Returns the id of the source topic in a reservation. */
 export function reservedTopicId(reservation: string): TopicId {
   return reservation.slice(reservation.lastIndexOf(':') + 1)
@@ -71,9 +76,14 @@ function cutoverGroup(groupId: string): string {
   return `${groupId}-cutover`
 }
 
+/** Returns the group that stores the reasons why topics are parked. */
+export function parkingGroup(groupId: string): string {
+  return `${groupId}-parked`
+}
+
 /** Stores marks in the target. Throws KafkaError. */
 export function writeCutoverMarks(
-  { target, groupId }: Route,
+  { target, groupId }: Pick<Route, 'target' | 'groupId'>,
   marks: readonly CutoverMark[],
   timeoutMs: Millis,
 ): Promise<void> {
@@ -93,10 +103,15 @@ export async function readCutoverMarks(
     offset,
     reservation: metadata.slice(retainMarker.length + 1),
   })
+  return (await ownOffsets(cluster, cutoverGroup(groupId), timeoutMs)).map(markOf)
+}
+
+/** Returns the offsets of one of the mirror's own groups. Throws KafkaError. */
+export async function ownOffsets(cluster: Cluster, groupId: string, timeoutMs: Millis): Promise<readonly CommittedOffset[]> {
   try {
-    return (await currentPositions(cluster, { groupId: cutoverGroup(groupId), isShare: false }, timeoutMs)).map(markOf)
+    return await currentPositions(cluster, { groupId, isShare: false }, timeoutMs)
   } catch (error) {
-    // A mirror that never cuts over needs no access to this group. Without marks, existing records are a conflict.
+    // A mirror that only copies needs no access to these groups. Without marks, existing records are a conflict.
     if (error instanceof KafkaError && error.code === 'GROUP_AUTHORIZATION_FAILED') return []
     throw error
   }

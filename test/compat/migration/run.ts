@@ -1,15 +1,19 @@
 /**
- * `npm run test:migration`: follows docs/moving.md from Apache Kafka to Samsa and back, while mirrors and a target node
- * are killed. Kafka's own verification tools and a Kafka Streams application judge the result.
+ * `npm run test:migration`: follows docs/moving.md from Apache Kafka to Samsa, back and forth again, while mirrors and a
+ * target node are killed. Kafka's own verification tools and a Kafka Streams application judge the result.
  */
 import { isDeepStrictEqual } from 'node:util'
 import { openCluster } from '../../../lib/client/api/open-cluster.ts'
+import { copiedBatch } from '../../../lib/client/producer/copied-batch.ts'
+import { TransactionalProducer } from '../../../lib/client/producer/transactional-producer.ts'
 import { buildBatch } from '../../../lib/protocol/records/batch-builder.ts'
 import { installKafka } from '../../bench/apache-kafka.ts'
 import { runChild, startChild, stdoutOf } from '../../support/children.ts'
 import { program, removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { until, within } from '../../support/waiting.ts'
+import { followAdvice } from '../../tools/mirror/advice.ts'
 import { logOf, openTransaction, plant } from '../../tools/mirror/clusters.ts'
+import { batchWithTimestamps, nanoseconds } from '../../tools/mirror/nanoseconds.ts'
 import { prepareApplications } from './applications.ts'
 import { startClusters } from './clusters.ts'
 
@@ -29,6 +33,7 @@ const [from, to] = [kafka, samsa].map(({ addresses }) => addresses.join())
 const [source, target] = [from, to].map((bootstrapServers) => openCluster({ bootstrapServers }))
 
 const route = '--from-config old.properties --to-config new.properties'
+const rollback = 'mirror --from-config new.properties --to-config old.properties --topics events --exit-at-end'
 const run = (line: string, input = '') => runChild(process.execPath, [program, ...line.split(' ')], { cwd, input })
 const output = async (line: string, input = '') => stdoutOf(line, await run(line, input))
 const start = (line: string) => startChild(process.execPath, [program, ...line.split(' ')], { cwd })
@@ -60,6 +65,23 @@ async function judgeDamagedCopies(): Promise<void> {
   await output(`topic delete planted open -b ${from}`)
 }
 
+async function judgeNanoseconds(): Promise<void> {
+  await output(`topic create nanos -c message.timestamp.after.max.ms=9223372036854775807 -b ${from}`)
+  const [now, transactions] = [Date.now(), new TransactionalProducer(source, 'nanos', 60_000, {})]
+  const batch = copiedBatch(batchWithTimestamps([BigInt(now), nanoseconds]))
+  await (await transactions.begin()).appendBatch({ topic: 'nanos', partition: 0 }, batch, () => undefined)
+  await transactions.commit()
+  for (const [name, line] of Object.entries({ exact: 'cutover --yes --quiet-period 0.1', renumbered: 'run -e' })) {
+    const command = `mirror ${line} ${route} --topics nanos --rename nanos=${name}`
+    const { stderr } = await run(command)
+    judge(`the ${name} copy names a timestamp in nanoseconds`, stderr.includes(`${nanoseconds} at offset 1 of nanos/0`), stderr)
+    await output(`${command} --clear-invalid-timestamps`)
+    const times = (await logOf(target, name)).records.map(({ timestamp }) => timestamp)
+    judge(`the ${name} copy clears only that timestamp`, isDeepStrictEqual(times, [now, -1]), times.join())
+  }
+  await output(`topic delete nanos -b ${from}`)
+}
+
 function groupsAreReady(...names: string[]): Promise<unknown> {
   return until(`${names.join()} can move`, async () => {
     const { groups } = JSON.parse((await run(`mirror status ${route} --topics events --json`)).stdout || '{}')
@@ -69,7 +91,7 @@ function groupsAreReady(...names: string[]): Promise<unknown> {
 
 /** Cuts over topics, and stops their producer only when the command asks for that. */
 async function cutOver(topics: readonly string[], stopProducer: () => Promise<unknown>): Promise<void> {
-  const child = await start(`mirror cutover ${route} --topics ${topics.join()}`)
+  const child = await start(`mirror cutover ${route} --topics ${topics.join()} --ask`)
   await until('the logs are compared', () => child.ending() ?? child.stderr().includes('enter "yes"'))
   await stopProducer()
   child.process.stdin.write('yes\n')
@@ -174,15 +196,51 @@ async function judgeApplications({ producers, streams, readers }): Promise<void>
   judge(`the producer paused for ${pause} ms, including its restart`, pause <= maxPauseMs)
 }
 
+/** Restarts the producer and the groups in Kafka after the rollback, and moves them again. */
+async function judgeSecondAttempt({ producers, readers }): Promise<void> {
+  const startReaders = async (address: string): Promise<void> => {
+    for (const [index, protocol] of protocols.entries()) readers[index].push(await apps.consumer(address, protocol, 'none'))
+    await Promise.all(readers.map((runs) => runs.at(-1).printed('offsets_committed')))
+  }
+  const stopReaders = () => Promise.all(readers.map((runs) => runs.at(-1).stop()))
+  producers.push(await apps.producer(from, 3))
+  await startReaders(from)
+  await judgeRefusal('events', 'was rolled back')
+  await output(`config unset topic events samsa.deletion.protection -b ${to}`)
+  const line = `mirror ${route} --topics events --keep-offsets`
+  stdoutOf(line, await followAdvice(run, `${line} --exit-at-end`))
+  const mirror = await start(line)
+  await stopReaders()
+  await groupsAreReady(...protocols.map((protocol) => `${protocol}-readers`))
+  await startReaders(to)
+  await cutOver(['events'], () => producers[2].stop())
+  producers.push(await apps.producer(to, 4))
+  await producers[3].printed('producer_send_success')
+  await producers[3].stop()
+  const printed = (runs, event: string) => valuesOf(runs.flatMap((app) => app.events(event))).sort()
+  const sent = printed(producers, 'producer_send_success')
+  await until('the groups have read every record', () => readers.every((runs) => new Set(printed(runs, 'record_data')).size >= sent.length))
+  await Promise.all([stopReaders(), within('the mirror ends', mirror.ended)])
+  for (const [index, runs] of readers.entries()) {
+    const read = printed(runs, 'record_data')
+    judge(`after both attempts, the ${protocols[index]} group has read each of ${sent.length} records once`, isDeepStrictEqual(read, sent), `It has read ${read.length}.`)
+  }
+  await output(rollback)
+  const [returned, original] = await Promise.all([source, target].map(async (side) => (await eventsIn(side)).map(valuesOf)))
+  judge('the second rollback adds only the new records to Kafka', isDeepStrictEqual(returned, original))
+}
+
 try {
   await judgeDamagedCopies()
-  await judgeApplications(await migrate())
+  await judgeNanoseconds()
+  const applications = await migrate()
+  await judgeApplications(applications)
   for (const kind of ['acl', 'quota']) {
     const [before, after] = await Promise.all([from, to].map((address) => output(`${kind} list -b ${address}`)))
     judge(`"${kind} list" is equal in both clusters`, before === after && after.includes('billing'), before + after)
   }
   await output(`config set topic events samsa.deletion.protection=true -b ${to}`)
-  const back = await run('mirror --from-config new.properties --to-config old.properties --topics events --exit-at-end')
+  const back = await run(rollback)
   const [returned, original] = await Promise.all(
     [source, target].map(async (side) => (await eventsIn(side)).map(valuesOf)),
   )
@@ -196,6 +254,7 @@ try {
     back.stderr.includes('does not get samsa.deletion.protection'),
     back.stderr,
   )
+  await judgeSecondAttempt(applications)
 } catch (error) {
   judge('the migration finishes', false, error.stack)
 }

@@ -41,13 +41,15 @@ t.test('the examples in docs/moving.md print the documented output', async (t) =
   }
   const page = await readFile('docs/moving.md', 'utf8')
   const steps = promptedSteps(page)
-  t.equal(steps.length, 12, 'all examples are found')
+  t.equal(steps.length, 14, 'all examples are found')
   for (const { command, expected, file } of steps) {
     if (file !== undefined) {
       await writeFile(join(folder, file), expected)
       continue
     }
-    const script = `(${command.replaceAll('kafka:9092', kafka.bootstrap).replace('samsa:9092', local.bootstrap)}) 2>&1`
+    // The page shows the question that the cutover asks on a terminal.
+    const asking = command.replace('mirror cutover', '$& --ask')
+    const script = `(${asking.replaceAll('kafka:9092', kafka.bootstrap).replace('samsa:9092', local.bootstrap)}) 2>&1`
     const { code, stdout } = await runChild('/bin/sh', ['-c', script], { cwd: folder, env, input: 'yes\n' })
     t.equal(code, 0, command)
     // The page leaves out the output of commands that only prepare a step.

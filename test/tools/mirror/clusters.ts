@@ -10,6 +10,7 @@ import { TransactionalProducer } from '../../../lib/client/producer/transactiona
 import { appendRestored } from '../../../lib/tools/backup/restore/records.ts'
 import { readLog } from '../../../lib/tools/mirror/read-log.ts'
 import { type ClusterOptions, createCluster } from '../../../lib/tools/testing/index.ts'
+import { until } from '../../support/waiting.ts'
 
 const timeoutMs = 60_000
 
@@ -66,6 +67,12 @@ export async function startSide(t: Test, options: ClusterOptions = {}) {
         values.map((value) => ({ value, partition: 0 })),
       ),
     values: async (topic: string) => (await logOf(client, topic)).records.map(({ value }) => String(value)),
+    /** Waits for the markers of finished transactions, which are written after the response. */
+    settled: (topic: string) =>
+      until(`no transaction is open in ${topic}`, async () => {
+        const [stable] = await wholeRanges(client, [{ topic, partition: 0 }], timeoutMs)
+        return stable.to === (await wholeRanges(client, [stable], timeoutMs, 'readUncommitted'))[0].to
+      }),
     commit: (group: string, topic: string, nextOffset: number) =>
       admin.alterGroupOffsets(group, [{ topic, partition: 0, nextOffset }]),
     offsets: async (group: string) => (await admin.listGroupOffsets(group)).map(({ nextOffset }) => nextOffset),

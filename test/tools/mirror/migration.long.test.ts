@@ -50,7 +50,7 @@ t.test('keeps offsets across codecs, aborted transactions and a start inside a b
   await assertRejects(t, target.send('exact', 'early'), { code: 'POLICY_VIOLATION' })
   assertMatch(t, await mirror('exact'), failure(6, 'Add --keep-offsets'))
 
-  const asking = await start('cutover --topics exact --quiet-period 0.01')
+  const asking = await start('cutover --topics exact --quiet-period 0.01 --ask')
   await until('the cutover asks', () => asking.stderr().includes('the same 11 records'))
   await source.send('exact', 'last')
   await source.admin.deleteRecords({ topic: 'exact', partition: 0, nextOffset: 2 })
@@ -69,7 +69,7 @@ t.test('keeps offsets across codecs, aborted transactions and a start inside a b
   assertMatch(t, await mirrorBack('exact'), { code: 0, stderr: containing('Copied 2 records') })
   t.strictSame(await source.values('exact'), await target.values('exact'))
   t.strictSame(await source.offsets('readers'), [17])
-  assertMatch(t, await status('exact'), { code: 6, problems: [containing('has grown in the source')] })
+  assertMatch(t, await status('exact'), { code: 6, problems: [containing('was rolled back')] })
 })
 
 t.test('the cutover rejects every difference, except for those that compaction explains', async (t) => {
@@ -139,13 +139,13 @@ t.test('both modes report deleted records, recreated topics and existing records
     await source.send(name, 'b', 'c')
     await source.admin.deleteRecords({ topic: name, partition: 0, nextOffset: 3 })
     assertMatch(t, await mirror(name, flags), failure(1, `offsets 1 to 2 of ${name}/0 were deleted`))
-    assertMatch(t, await mirrorBack(name), failure(6, 'already has records in the target'), 'no loop')
+    assertMatch(t, await mirrorBack(name), failure(6, flags ? 'has not been cut over' : existing), 'no loop')
     await source.admin.deleteTopic(name)
     await source.admin.createTopic(name)
     assertMatch(t, await mirror(name, flags), recreated)
     await Promise.all([source.send(`own-${name}`, 'a'), target.send(`own-${name}`, 'b')])
     assertMatch(t, await mirror(`own-${name}`, flags), failure(6, existing))
-    assertMatch(t, await status(`own-${name}`), { code: 3, lag: null })
+    assertMatch(t, await status(`own-${name}`), { code: flags ? 3 : 6, lag: null, topics: [{ parked: flags === '' }] })
   }
 })
 

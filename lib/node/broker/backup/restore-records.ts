@@ -1,5 +1,4 @@
 /** Appends the batches of a backup at their original offsets, which leaves gaps as compaction does. */
-import type { Clock } from '../../../common/deps.ts'
 import { ApiError, type ErrorName } from '../../../common/errors.ts'
 import type { Offset } from '../../../common/ids.ts'
 import * as recordBatch from '../../../common/record-batch.ts'
@@ -14,7 +13,6 @@ import type { RestoreRequest } from '../types.ts'
 interface RestoreDeps {
   readonly replicas: LocalReplicas
   readonly logs: Pick<LogStore, 'state'>
-  readonly clock: Clock
 }
 
 /** Offsets must stay far below 2^53, so that later appends still get exact numbers. */
@@ -22,7 +20,7 @@ const maxOffset = 2 ** 50
 const { control, transactional } = recordBatch.batchFlags
 
 /** Returns the log end offset once it is replicated. Throws ApiError. */
-export async function restoreRecords({ replicas, logs, clock }: RestoreDeps, request: RestoreRequest): Promise<Offset> {
+export async function restoreRecords({ replicas, logs }: RestoreDeps, request: RestoreRequest): Promise<Offset> {
   const received = validBatches(request)
   await replicas.opened(request)
   const partition = replicas.find(request, 'leader')
@@ -41,10 +39,10 @@ export async function restoreRecords({ replicas, logs, clock }: RestoreDeps, req
   const recordsEnd = last === undefined ? log.logEndOffset : recordBatch.nextOffset(last)
   if (recordsEnd < request.endOffset) {
     // Extend the log to `endOffset` with a transaction marker. All clients skip a marker at the end of a log, whereas
-    // some would keep fetching an empty batch.
+    // some would keep fetching an empty batch. It has no timestamp, so lookups by time and retention ignore it.
     const marker = buildMarker(
       { producerId: -1, producerEpoch: -1, coordinatorEpoch: 0, outcome: 'commit' },
-      clock.now(),
+      -1,
     )
     recordBatch.setBaseOffset(marker, request.endOffset - 1)
     batches.push(marker)
@@ -78,7 +76,7 @@ function validBatches(request: RestoreRequest): readonly Buffer[] {
     if (header.producerId !== -1 || (header.attributes & (control | transactional)) !== 0)
       throw new ApiError('INVALID_RECORD', 'a restored batch must not belong to a producer or a transaction')
     if (!Number.isSafeInteger(header.maxTimestamp) || header.maxTimestamp < -1)
-      throw new ApiError('INVALID_RECORD', 'a batch has an invalid timestamp')
+      throw new ApiError('INVALID_RECORD', `the batch at offset ${header.baseOffset} has an invalid timestamp`)
     end = header.nextOffset
   }
   if (Math.max(end, request.endOffset) > maxOffset)

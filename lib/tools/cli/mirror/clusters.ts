@@ -3,6 +3,7 @@ import { keepProcessAlive } from '../../../common/system-deps.ts'
 import { bootstrapIn, readClientProperties } from '../../common/client-properties.ts'
 import { usageFailure } from '../../common/failure.ts'
 import type { Route } from '../../mirror/route.ts'
+import { TopicFailure } from '../../mirror/topic-failure.ts'
 import type { ClientFlags } from '../shared/base-command.ts'
 import type { Effect } from '../shared/effects.ts'
 import { renaming } from '../shared/renames.ts'
@@ -10,6 +11,7 @@ import { startupFailure } from '../shared/startup-failure.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import { rejectIfReadOnly } from '../target/checks.ts'
 import { resolveTarget, type Target } from '../target/resolve.ts'
+import { withAdvice } from './advice.ts'
 import type { RouteFlags } from './flags.ts'
 
 type Side = 'from' | 'to'
@@ -35,14 +37,14 @@ export async function withRoute(
   return withCluster(from, (source, timeoutMs) =>
     withCluster(to, (target) =>
       work({ source, target, ...names }, timeoutMs).catch((error: unknown) => {
-        throw startupFailure(error, `mirror ${groupId}${topics === undefined ? '' : ` on ${topics.join(',')}`}`)
+        throw startupFailure(error instanceof TopicFailure ? withAdvice(error, flags) : error, `mirror ${groupId}${topics === undefined ? '' : ` on ${topics.join(',')}`}`)
       }),
     ),
   ).finally(allowExit)
 }
 
 /** Returns the flags that select one side, which are the command's own flags if that side is not named. */
-function flagsOf(side: Side, flags: RouteFlags): ClientFlags {
+export function flagsOf(side: Side, flags: RouteFlags): ClientFlags {
   const [addresses, config, profile] = [flags[side], flags[`${side}Config`], flags[`${side}Profile`]]
   const { dir, timeout } = flags
   if (profile !== undefined) {

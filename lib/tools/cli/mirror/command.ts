@@ -1,6 +1,6 @@
 /** Registers `samsa mirror` and its subcommands. */
 import type { CliCommand } from '../shared/base-command.ts'
-import { clustersHelp, declareCutover, declareRun, declareStatus } from './flags.ts'
+import { clustersHelp, declareCutover, declareReset, declareRun, declareStatus } from './flags.ts'
 
 export function addMirror(program: CliCommand): void {
   const mirror = program
@@ -14,4 +14,5 @@ export function addMirror(program: CliCommand): void {
     Object.assign(run.built.createHelp(), { visibleOptions: () => run.built.createHelp().visibleOptions(run.built) })
   declareStatus(mirror).handler(async () => (await import('./status.ts')).mirrorStatus)
   declareCutover(mirror).handler(async () => (await import('./cutover.ts')).mirrorCutover)
+  declareReset(mirror).handler(async () => (await import('./reset.ts')).mirrorReset)
 }

@@ -1,24 +1,24 @@
 /** `samsa mirror cutover`: the dialogue with the operator, and the list of what was not copied. */
 import { createInterface } from 'node:readline'
 import { offsetsByGroup } from '../../../client/admin/offsets-by-group.ts'
-import { groupByTopic } from '../../../client/topic-partition.ts'
 import { enumeration } from '../../../common/enumeration.ts'
 import { plural } from '../../../common/quantities.ts'
 import { schemasTopic } from '../../../common/topic-names.ts'
+import { delay } from '../../../io/delay.ts'
 import { exit, Failure, failureOf, usageFailure } from '../../common/failure.ts'
 import { Cutover } from '../../mirror/cutover.ts'
 import { type GroupState, groupStateTexts } from '../../mirror/group-states.ts'
-import { lagOf } from '../../mirror/progress.ts'
 import { isOwnGroup, type Route } from '../../mirror/route.ts'
 import { missingAcls, missingQuotas, missingUsers } from '../../mirror/security.ts'
 import { print, printJson, say } from '../shared/output.ts'
 import { withRoute } from './clusters.ts'
 import type { CutoverFlags } from './flags.ts'
+import { copyObstacle } from './parked-topics.ts'
 import { ProgressReport } from './progress-report.ts'
-import { configOf, layoutOf, requireGroups, type SelectedTopic, selectTopics } from './selection.ts'
-import { readPartitions, topicFailure } from './status.ts'
+import { configOf, layoutOf, checkNames, requireTopics, type SelectedTopic } from './selection.ts'
 import { TargetSetup } from './target-setup.ts'
 import { permission, showPreview } from '../shared/dry-run.ts'
+import { cutOverWithoutSource } from './without-source.ts'
 
 interface CutoverJob {
   readonly route: Route
@@ -27,20 +27,18 @@ interface CutoverJob {
   readonly timeoutMs: number
 }
 
+/** How long the command reads an answer for which it has not asked. */
+const pipedAnswerMs = 1000
+
 /** Cuts over the selected topics that are still reserved. */
 export function mirrorCutover(flags: CutoverFlags): Promise<number> {
+  if (flags.withoutSource === true) return cutOverWithoutSource(flags)
   return withRoute(flags, flags.dryRun === true ? 'reads' : 'changes', async (route, timeoutMs) => {
     const setup = new TargetSetup(route, { ...flags, keepOffsets: true }, timeoutMs)
-    await requireGroups(route, flags, timeoutMs)
-    const selected = await selectTopics(route, flags, timeoutMs)
-    await requireUnchanged(
-      route,
-      selected.filter(({ state }) => state === 'cut-over'),
-      timeoutMs,
-    )
-    const topics = remaining(selected)
+    await checkNames(route, flags, timeoutMs)
+    const topics = await remainingTopics(route, flags, timeoutMs)
     const names = topics.map(({ name }) => name)
-    const { notes } = await setup.applyTopics(topics)
+    const notes = await prepareAll(setup, topics)
     await setup.applySecurity()
     if (flags.dryRun === true) return preview({ route, flags, setup, timeoutMs }, topics)
     // These lists are read first, so that they do not prolong the pause of the producers.
@@ -76,16 +74,16 @@ async function preview(job: CutoverJob, topics: readonly SelectedTopic[]): Promi
   return exit.ok
 }
 
-function remaining(selected: readonly SelectedTopic[]): readonly SelectedTopic[] {
-  return selected.filter(({ state }) => state !== 'cut-over')
+async function remainingTopics(route: Route, flags: CutoverFlags, timeoutMs: number): Promise<readonly SelectedTopic[]> {
+  const topics = await requireTopics(route, flags, (topic) => copyObstacle('keep-offsets', topic), timeoutMs)
+  return topics.filter(({ state }) => state !== 'cut-over')
 }
 
-/** Fails if a topic has grown in the source since an earlier cutover. */
-async function requireUnchanged(route: Route, topics: readonly SelectedTopic[], timeoutMs: number): Promise<void> {
-  for (const [topic, partitions] of groupByTopic(await readPartitions(route, topics, timeoutMs))) {
-    const failure = topicFailure({ topic, state: 'cut-over', lag: lagOf(partitions) })
-    if (failure !== undefined) throw failure
-  }
+/** Applies the settings of all topics, and returns the notes about them. */
+async function prepareAll(setup: TargetSetup, topics: readonly SelectedTopic[]): Promise<readonly string[]> {
+  const { notes, failures } = await setup.applyTopics(topics)
+  if (failures[0] !== undefined) throw failures[0]
+  return notes
 }
 
 async function cutOver(
@@ -101,11 +99,18 @@ async function cutOver(
     compacted: new Set(
       topics.flatMap(({ name, source }) => (configOf(source, 'cleanup.policy').includes('compact') ? name : [])),
     ),
+    comparesLookups: flags.ignoreTimeLookups !== true,
+    onClearedTimestamp: flags.clearInvalidTimestamps && ((message) => report.say(message)),
     quietMs: flags.quietPeriod * 1000,
     timeoutMs,
     onRetry: report.onRetry,
     confirm: async () => {
       if (flags.yes === true) return
+      if (!process.stdin.isTTY && flags.ask !== true) {
+        // Scripts for 0.6.0 pipe in their answer. `setImmediate` lets a stalled process read it before giving up.
+        void delay(route.source.deps.clock, pipedAnswerMs, ended.signal).then(() => setImmediate(() => ended.abort()))
+        return readConfirmation(ended.signal)
+      }
       isAsking = true
       report.say(
         `Both clusters have the same ${plural(cutover.records, 'record')} so far. Stop the producers of these topics, and then enter "yes".`,
@@ -114,12 +119,12 @@ async function cutOver(
       isAsking = false
     },
     updateTopics: async () => {
-      const current = remaining(await selectTopics(route, flags, timeoutMs))
+      const current = await remainingTopics(route, flags, timeoutMs)
       if (layoutOf(current) !== layoutOf(topics))
         throw new Failure(exit.conflict, 'cannot cut over: topics or partitions have changed in the meantime.', {
           advice: 'Run the cutover again.',
         })
-      await setup.applyTopics(current)
+      await prepareAll(setup, current)
     },
   })
   const timer = setInterval(() => {
@@ -147,7 +152,7 @@ async function readConfirmation(signal: AbortSignal): Promise<void> {
     // An open pipe would keep the process alive.
     process.stdin.destroy()
   }
-  throw usageFailure('the cutover was not confirmed.', 'Enter "yes", or stop the producers first and use --yes.')
+  throw usageFailure('the cutover was not confirmed.', 'Stop the producers first and use --yes. With --ask, a script can answer on standard input after the comparison.')
 }
 
 /** Describes what the source has and the target lacks. Whatever cannot be read is listed as unknown. */

@@ -8,6 +8,8 @@ import { keyValue, names, positiveNumber } from '../shared/parsers.ts'
 export const clustersHelp =
   'Name the source with --from-profile, or with --from and --from-config, and the target likewise. A side that is not named is the cluster that other commands use.'
 
+export const defaultGroup = 'samsa-mirror'
+
 const withRoute = (command: CliCommand) =>
   command
     .option('--from <addresses>', 'bootstrap brokers of the source')
@@ -17,11 +19,12 @@ const withRoute = (command: CliCommand) =>
     .option('--to-config <file>', 'client properties of the target')
     .option('--to-profile <name>', 'profile of the target')
     .option('--topics <names>', 'comma-separated topic names (default: all except internal topics)', names)
+    .option('--exclude <names>', 'comma-separated topics to leave out', names)
     .option('--groups <names>', 'groups whose offsets are copied (default: all)', names)
     .option(
       '-g, --group <group>',
       'consumer group of the mirror; processes in the same group share the work',
-      'samsa-mirror',
+      defaultGroup,
     )
     .option('--rename <old=new>', 'rename a topic; "*=copy-*" renames all remaining topics; can be repeated', keyValue)
     .note(clustersHelp)
@@ -29,6 +32,7 @@ const withRoute = (command: CliCommand) =>
 const withSettings = (command: CliCommand) =>
   withRoute(command)
     .option('-c, --config <key=value>', 'override a config for all topics in the target; can be repeated', configEntry)
+    .option('--clear-invalid-timestamps', 'copy records without their timestamp if Samsa cannot store it')
     .option('--copy-acls', 'add the ACLs of the source to the target')
     .option('--copy-quotas', 'add the client quotas of the source to the target')
 
@@ -60,10 +64,21 @@ export const declareCutover = (mirror: CliCommand) =>
   withSettings(mirror.command('cutover'))
     .description('compare the topics that --keep-offsets has copied with the source, and open them for producers')
     .option('-y, --yes', 'state that the producers have stopped, instead of being asked after the comparison')
+    .option('--ask', 'wait for the answer on standard input, even if it is not a terminal')
+    .option('--ignore-time-lookups', 'do not compare lookups by time')
+    .option('--without-source', 'open the topics as they are, because the source is gone')
     .option('--quiet-period <seconds>', 'how long the source must have had no writes', positiveNumber, 5)
     .dryRunOption('only compare the records that have been copied')
     .clientOptions()
     .examples('samsa mirror cutover --from-profile old --to-profile new --topics orders,payments')
+
+export const declareReset = (mirror: CliCommand) =>
+  withRoute(mirror.command('reset'))
+    .description('delete the copies that --topics names, but keep the positions of groups, to migrate them again')
+    .option('-y, --yes', 'do not ask for confirmation')
+    .dryRunOption('only check, and show the plan')
+    .clientOptions()
+    .examples('samsa mirror reset --from-profile old --to-profile new --topics orders')
 
 /** The flags that all subcommands have. */
 export type RouteFlags = FlagsOf<typeof withRoute> & ClientFlags
@@ -71,3 +86,4 @@ export type RouteFlags = FlagsOf<typeof withRoute> & ClientFlags
 export type SettingsFlags = FlagsOf<typeof withSettings> & ClientFlags
 export type MirrorFlags = FlagsOf<typeof declareRun>
 export type CutoverFlags = FlagsOf<typeof declareCutover>
+export type ResetFlags = FlagsOf<typeof declareReset>

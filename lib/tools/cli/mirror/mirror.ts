@@ -1,6 +1,5 @@
 /** `samsa mirror run`: creates the topics in the target, and keeps a mirror running. */
 import { committedOffsets } from '../../../client/admin/group-offsets.ts'
-import { isTransient } from '../../../client/errors.ts'
 import { GroupCoordinator } from '../../../client/group-coordinator.ts'
 import { hasTransactions } from '../../../client/producer/transactional-producer.ts'
 import { partitionKey } from '../../../client/topic-partition.ts'
@@ -8,8 +7,10 @@ import { bytes, count, plural } from '../../../common/quantities.ts'
 import { schemasTopic } from '../../../common/topic-names.ts'
 import { delay } from '../../../io/delay.ts'
 import { exit, type Failure, failureOf, usageFailure } from '../../common/failure.ts'
+import { markedEnd } from '../../mirror/migration-state.ts'
 import { Mirror, type MirrorOptions, type MirrorStatus } from '../../mirror/mirror.ts'
 import { partitionName, type Route } from '../../mirror/route.ts'
+import { isolateFailures, isTemporary, TopicFailure } from '../../mirror/topic-failure.ts'
 import type { CopyPlan } from '../../topics-file/copy-plan.ts'
 import { permission, showPreview } from '../shared/dry-run.ts'
 import { onInterrupt } from '../shared/interruption.ts'
@@ -17,10 +18,12 @@ import { printJson, say, sayFailure } from '../shared/output.ts'
 import { loadRecordMap } from '../shared/record-map.ts'
 import { requireSeparateRegistries } from '../shared/schemas-topic.ts'
 import { warnOfMissingTransactions } from '../shared/startup-failure.ts'
+import { withAdvice } from './advice.ts'
 import { withRoute } from './clusters.ts'
 import type { MirrorFlags } from './flags.ts'
+import { ParkedTopics } from './parked-topics.ts'
 import { ProgressReport } from './progress-report.ts'
-import { layoutOf, requireGroups, type SelectedTopic, selectTopics } from './selection.ts'
+import { layoutOf, checkNames, type SelectedTopic, selectTopics } from './selection.ts'
 import { TargetSetup } from './target-setup.ts'
 
 /** The shortest pause between two checks for new topics, partitions, configs and cutovers. */
@@ -33,7 +36,7 @@ const maxListedProblems = 100
 
 type Writing = Pick<MirrorOptions, 'change' | 'isTransactional'>
 
-/** Mirrors until it is interrupted, until all topics are cut over, or until `--exit-at-end` ends it. */
+/** Mirrors until it is interrupted, until all topics are cut over or parked, or until `--exit-at-end` ends it. */
 export async function mirror(flags: MirrorFlags): Promise<number> {
   if (flags.keepOffsets === true && (flags.map ?? flags.append) !== undefined)
     throw usageFailure('--keep-offsets cannot be used with --map or --append.', 'Both change the offsets of records.')
@@ -50,9 +53,12 @@ class MirrorCommand {
   readonly #timeoutMs: number
   readonly #setup: TargetSetup
   readonly #report: ProgressReport
+  readonly #parked: ParkedTopics
+  /** The messages of the parked topics that have been printed. */
+  #announced: ReadonlySet<string> = new Set()
   readonly #problems: string[] = []
   #groupFailures: readonly Failure[] = []
-  /** The selected topics that are not cut over. */
+  /** The selected topics that are neither cut over nor parked. */
   #topics: readonly SelectedTopic[] = []
   #round = new AbortController()
   #isStopped = false
@@ -64,12 +70,13 @@ class MirrorCommand {
     this.#timeoutMs = timeoutMs
     this.#setup = new TargetSetup(route, flags, timeoutMs)
     this.#report = new ProgressReport(flags)
+    this.#parked = new ParkedTopics(route, timeoutMs)
   }
 
   async run(): Promise<number> {
     const { json, exitAtEnd, dryRun, map } = this.#flags
     const change = await loadRecordMap(map)
-    await requireGroups(this.#route, this.#flags, this.#timeoutMs)
+    await checkNames(this.#route, this.#flags, this.#timeoutMs)
     const plan = await this.#updateTopics()
     await this.#setup.applySecurity()
     if (dryRun === true) return this.#preview(plan)
@@ -81,11 +88,12 @@ class MirrorCommand {
       interrupted.removeListeners()
       this.#report.clear()
     }
-    const problems = [...this.#problems, ...this.#groupFailures.map(({ message }) => message)]
+    const failures = [...this.#parked.failures, ...this.#groupFailures]
+    const problems = [...this.#problems, ...failures.map(({ message }) => message)]
     const copied = `Copied ${plural(this.#total.records, 'record')}, ${bytes(this.#total.bytes)}`
     if (json === true) printJson({ ...this.#total, problems })
     else say(problems.length === 0 ? `${copied}.` : `${copied}, but the copy is incomplete; see the errors above.`)
-    if (problems.length > 0) return this.#groupFailures[0]?.exitCode ?? exit.failed
+    if (problems.length > 0) return failures[0]?.exitCode ?? exit.failed
     return interrupted.happened() && exitAtEnd === true ? exit.interrupted : exit.ok
   }
 
@@ -95,7 +103,7 @@ class MirrorCommand {
     const would = names.map((name) => `copy topic "${name}"${rename(name) === name ? '' : ` to "${rename(name)}"`}.`)
     const json = { topics: names.map(rename), changes, notes }
     showPreview({ json, would, notChecked: ['the records', permission] }, this.#flags)
-    return exit.ok
+    return this.#parked.failures[0]?.exitCode ?? exit.ok
   }
 
   async #usesTransactions(): Promise<boolean> {
@@ -116,40 +124,79 @@ class MirrorCommand {
 
   /** Reads the selected topics again, and prepares the target for them. */
   async #updateTopics(): Promise<CopyPlan> {
-    const selected = await selectTopics(this.#route, this.#flags, this.#timeoutMs)
-    const topics = selected.filter(({ state }) => state !== 'cut-over' || this.#flags.keepOffsets !== true)
-    if (layoutOf(topics) !== layoutOf(this.#topics)) await this.#requireSeparateRegistries(topics)
+    const { keepOffsets, append, dryRun } = this.#flags
+    const earlier = [...this.#topics.map(({ name }) => name), ...this.#parked.failures.map(({ topic }) => topic)]
+    const selection = await selectTopics(this.#route, this.#flags, this.#timeoutMs, earlier)
+    const action = keepOffsets === true ? 'keep-offsets' : append === true ? 'append' : 'renumber'
+    let topics = this.#parked.update(selection, action).filter(({ state }) => state !== 'cut-over' || keepOffsets !== true)
+    if (layoutOf(topics) !== layoutOf(this.#topics)) topics = this.#park(topics, await this.#registryFailures(topics))
     const plan = await this.#setup.applyTopics(topics)
-    this.#topics = topics
-    if (topics.length === 0 && selected.length > 0) {
+    this.#topics = this.#park(topics, plan.failures)
+    // The other topics must continue even if the notes cannot be written. The next update tries again.
+    if (dryRun !== true) await this.#parked.publish(selection.topics).catch(this.#report.onRetry)
+    this.#announceParked()
+    if (this.#topics.length === 0 && selection.topics.length > 0) {
       this.#report.say('All selected topics have been cut over.')
       this.#stop()
     }
     return plan
   }
 
-  #requireSeparateRegistries(topics: readonly SelectedTopic[]): Promise<void> {
+  /** Parks the topics that have failed, and returns the others. */
+  #park(topics: readonly SelectedTopic[], failures: readonly TopicFailure[]): readonly SelectedTopic[] {
+    for (const failure of failures) {
+      const topic = topics.find(({ name }) => name === failure.topic)
+      if (topic !== undefined) this.#parked.park(topic, failure)
+    }
+    return topics.filter((topic) => !this.#parked.has(topic))
+  }
+
+  /** Prints the new failures of parked topics. If nothing is left to copy, it throws one of them. */
+  #announceParked(): void {
+    const { failures } = this.#parked
+    const fatal = this.#topics.length === 0 ? failures[0] : undefined
+    for (const failure of failures) {
+      if (failure === fatal || this.#announced.has(failure.message)) continue
+      this.#report.clear()
+      sayFailure(withAdvice(failure, this.#flags), this.#flags)
+      if (fatal === undefined) say(`Topic "${failure.topic}" is parked, and the other topics continue.`)
+    }
+    this.#announced = new Set(failures.map(({ message }) => message))
+    if (fatal !== undefined) throw fatal
+  }
+
+  async #refreshTopics(): Promise<void> {
+    try {
+      await this.#updateTopics()
+    } catch (error) {
+      if (error instanceof TopicFailure || !isTemporary(error)) throw error
+      this.#report.onRetry(failureOf(error))
+      this.#announceParked()
+    }
+  }
+
+  #registryFailures(topics: readonly SelectedTopic[]): Promise<readonly TopicFailure[]> {
     const { target, groupId, rename } = this.#route
     const isResuming = async (): Promise<boolean> =>
       (await committedOffsets(new GroupCoordinator(target, groupId), this.#timeoutMs)).some(
         ({ topic }) => topic === schemasTopic,
       )
-    const unrelated = topics.filter(({ state, returnMarks }) => state === 'open' && returnMarks.length === 0)
-    return requireSeparateRegistries(
-      target,
-      unrelated.map(({ name }) => rename(name)),
-      this.#timeoutMs,
-      isResuming,
-    )
+    const unrelated = topics.flatMap(({ name, state }) => (state === 'open' ? name : []))
+    return isolateFailures(unrelated, (names) => requireSeparateRegistries(target, names.map(rename), this.#timeoutMs, isResuming))
   }
 
   /** Mirrors the current topics until they change. */
   async #runRound(writing: Writing): Promise<void> {
     const round = (this.#round = new AbortController())
-    const copying = this.#topics.length === 0 ? [] : [this.#copy(writing, round.signal)]
-    const jobs = [...copying, this.#watchTopics(round.signal)].map((job) => job.finally(() => round.abort()))
-    for (const outcome of await Promise.allSettled(jobs))
+    const topics = this.#topics
+    const copying = topics.length === 0 ? undefined : this.#copy(writing, round.signal).finally(() => round.abort())
+    const watching = this.#watchTopics(round.signal).finally(() => round.abort())
+    for (const outcome of await Promise.allSettled([copying, watching]))
       if (outcome.status === 'rejected') throw failureOf(outcome.reason)
+    const failures = (await copying) ?? []
+    if (failures.length === 0) return
+    this.#topics = this.#park(topics, failures)
+    await this.#refreshTopics()
   }
 
   async #watchTopics(signal: AbortSignal): Promise<void> {
@@ -158,17 +205,14 @@ class MirrorCommand {
       await delay(this.#route.source.deps.clock, pauseMs, signal)
       if (signal.aborted) return
       const startedAt = performance.now()
-      await this.#updateTopics().catch((error: unknown) => {
-        const failure = failureOf(error)
-        if (failure.exitCode !== exit.unreachable && !isTransient(failure.cause)) throw error
-        this.#report.onRetry(failure)
-      })
+      await this.#refreshTopics()
       pauseMs = Math.min(maxTopicsMs, Math.max(topicsMs, topicsPauseFactor * (performance.now() - startedAt)))
     }
   }
 
-  async #copy(writing: Writing, signal: AbortSignal): Promise<void> {
-    const { keepOffsets, append, exitAtEnd } = this.#flags
+  /** Returns the failures of the topics that have ended the round. */
+  async #copy(writing: Writing, signal: AbortSignal): Promise<readonly TopicFailure[]> {
+    const { keepOffsets, append, exitAtEnd, clearInvalidTimestamps } = this.#flags
     const topics = this.#topics
     const mirror = new Mirror({
       ...this.#route,
@@ -176,18 +220,26 @@ class MirrorCommand {
       topics: topics.map(({ name }) => name),
       reservations: new Map(keepOffsets === true ? topics.map(({ name, reservation }) => [name, reservation]) : []),
       sharedEnds: new Map(
-        topics.flatMap(({ returnMarks }) => returnMarks.map((mark) => [partitionKey(mark), mark.offset])),
+        topics.filter(({ state }) => state === 'returning').flatMap(({ name: topic, source, returnMarks }) => source.replicas.map((_, partition) => [partitionKey({ topic, partition }), markedEnd(returnMarks, partition)])),
       ),
       appends: append === true,
       ...(exitAtEnd === true && { measureMs: 2 * statusMs }),
       onRetry: this.#report.onRetry,
+      onClearedTimestamp: clearInvalidTimestamps && ((message) => this.#report.say(message)),
       onProblem: (message) => this.#addProblem(message),
     })
     signal.addEventListener('abort', () => void mirror.close())
     const timer = this.#watchStatus(mirror)
-    await mirror.run().finally(() => clearInterval(timer))
+    try {
+      await mirror.run()
+    } catch (error) {
+      if (!(error instanceof TopicFailure)) throw error
+    } finally {
+      clearInterval(timer)
+    }
     this.#showGroupFailures(mirror.status())
     this.#total = this.#totalWith(mirror.status())
+    return [...mirror.failedTopics.values()]
   }
 
   #watchStatus(mirror: Mirror): NodeJS.Timeout {
@@ -203,13 +255,16 @@ class MirrorCommand {
         last = { ...total, at: now }
       }
       const lagText = `lag ${lag === null ? 'unknown' : count(lag)}`
-      this.#report.show(`${plural(partitions, 'partition')}, ${plural(total.records, 'record')}${rates}, ${lagText}`, {
+      const parked = this.#announced.size
+      const parkedText = parked === 0 ? '' : `, ${plural(parked, 'topic')} parked`
+      this.#report.show(`${plural(partitions, 'partition')}, ${plural(total.records, 'record')}${rates}, ${lagText}${parkedText}`, {
         partitions,
+ parked,
         ...total,
       })
       this.#showGroupFailures(status)
       if (blocked.length === 0) unblockedAt = now
-      if (this.#flags.exitAtEnd !== true || this.#isStopped) return
+      if (this.#flags.exitAtEnd !== true || this.#isStopped || mirror.failedTopics.size > 0) return
       if (!isCaughtUp && now - unblockedAt < this.#timeoutMs) return
       for (const partition of blocked)
         this.#addProblem(

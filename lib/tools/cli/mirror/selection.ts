@@ -1,81 +1,81 @@
 /** Finds the topics that a mirror command selects, and their state in the target. All functions throw Failure. */
 import { listGroups } from '../../../client/admin/groups.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import { groupByTopic } from '../../../client/topic-partition.ts'
-import { restoringConfig } from '../../../common/backup.ts'
-import { zeroUuid } from '../../../common/ids.ts'
 import { exit, Failure, noSuchTopic, similarName, usageFailure } from '../../common/failure.ts'
-import { type CutoverMark, readCutoverMarks, reservationFor, type Route } from '../../mirror/route.ts'
+import { type Migration, readMigrations } from '../../mirror/read-migrations.ts'
+import type { Route } from '../../mirror/route.ts'
+import { failureIn, isolateFailures, type TopicFailure } from '../../mirror/topic-failure.ts'
 import type { TopicState } from '../../topics-file/plan.ts'
 import { readTopicStates } from '../../topics-file/topic-states.ts'
+import { say } from '../shared/output.ts'
 import { joinedTopics, requireRenamed } from '../shared/renames.ts'
 import type { RouteFlags } from './flags.ts'
-import { describeTopicsConfigs } from '../../../client/admin/configs.ts'
 
 /** A topic of the source. */
-export interface SelectedTopic {
-  readonly name: string
+export interface SelectedTopic extends Migration {
   readonly source: TopicState
   readonly target: TopicState | undefined
-  /** The reservation of a copy that keeps the offsets of this topic. */
-  readonly reservation: string
-  /** The state in the target. An `open` topic accepts producers, and a `foreign` one has another reservation. */
-  readonly state: 'missing' | 'reserved' | 'cut-over' | 'open' | 'foreign'
-  /** The ends at which the topic was cut over. */
-  readonly marks: readonly CutoverMark[]
-  /** The ends at which the topic was cut over in the opposite direction. */
-  readonly returnMarks: readonly CutoverMark[]
 }
 
-/** Returns the selected topics, sorted by name. */
+export interface Selection {
+  /** The topics, sorted by name. */
+  readonly topics: readonly SelectedTopic[]
+  /** The failures of the selected topics that cannot be read. */
+  readonly failures: readonly TopicFailure[]
+}
+
+/** Reads the selected topics. The `earlier` names were selected before, so they are not typos if they are gone. */
 export async function selectTopics(
   route: Route,
   flags: RouteFlags,
   timeoutMs: number,
-): Promise<readonly SelectedTopic[]> {
-  const { source, target, rename, groupId } = route
-  const idOf = async (cluster: Cluster) => (await cluster.retry(timeoutMs, () => cluster.metadata([]))).clusterId
-  const [sourceId, targetId] = await Promise.all([idOf(source), idOf(target)])
-  const states = await readTopicStates(source, flags.topics ?? null, timeoutMs)
-  const missing = flags.topics?.find((name) => !states.has(name))
-  if (missing !== undefined)
-    throw noSuchTopic(missing, { advice: '"samsa topic list" shows the topics of the source.' }).with({
-      missing: undefined,
-    })
-  const all = [...states.keys()].sort()
-  requireRenamed(flags.rename, all)
-  const names = sourceId === targetId ? withoutCopies(all, route, flags) : all
+  earlier: readonly string[] = [],
+): Promise<Selection> {
+  const { source, target, rename } = route
+  const list = (cluster: Cluster, names: readonly string[] | null) => cluster.retry(timeoutMs, () => cluster.metadata(names))
+  const [listed, { clusterId: targetId }] = await Promise.all([list(source, flags.topics === undefined ? null : []), list(target, [])])
+  const all = [...new Set(flags.topics ?? listed.topics.flatMap(({ name, internal }) => (internal ? [] : name)))].sort()
+  const included = all.filter((name) => flags.exclude?.includes(name) !== true)
+  if (earlier.length === 0) requireRenamed(flags.rename, all)
+  const selected = listed.clusterId === targetId ? withoutCopies(included, route, flags) : included
   // Two topics with one target would share one position, and skip records.
-  const [joined] = joinedTopics(names, rename)
+  const [joined] = joinedTopics(selected, rename)
   if (joined !== undefined)
     throw usageFailure(`${joined[1].join(' and ')} would both become ${joined[0]}.`, 'Give each topic a distinct name.')
-  const copies = await readTopicStates(target, names.map(rename), timeoutMs)
-  // This config is hidden unless a request names it.
-  const reservations = await describeTopicsConfigs(target, [...copies.keys()], [restoringConfig], timeoutMs)
-  const unknown = [...copies.keys()].find((name) => !reservations.has(name))
-  if (unknown !== undefined)
-    throw new Failure(exit.unreachable, `the target does not report the configs of topic "${unknown}".`)
-  // Marks are written before a topic is released, so they are read after its configs.
-  const marksIn = async (cluster: Cluster) =>
-    groupByTopic(copies.size === 0 ? [] : await readCutoverMarks(cluster, groupId, timeoutMs))
-  const [forward, backward] = await Promise.all([marksIn(target), marksIn(source)])
-  return names.map((name) => {
-    const reservation = reservationFor(sourceId, source.knownTopic(name)?.id ?? zeroUuid)
-    const origin = reservationFor(targetId, target.knownTopic(rename(name))?.id ?? zeroUuid)
-    const marks = forward.get(rename(name))?.filter((mark) => mark.reservation === reservation) ?? []
-    const returnMarks = backward.get(name)?.filter((mark) => mark.reservation === origin) ?? []
-    const topic = { name, source: states.get(name) as TopicState, target: copies.get(rename(name)), reservation, marks }
-    return { ...topic, returnMarks, state: stateOf(topic, reservations.get(rename(name))?.[0]?.value ?? '') }
+  const states = new Map<string, Pick<SelectedTopic, 'source' | 'target'>>()
+  const gone = new Map<string, boolean>()
+  const unreadable = await isolateFailures(selected, async (names) => {
+    const originals = await readTopicStates(source, names, timeoutMs)
+    const copies = await readTopicStates(target, names.map(rename), timeoutMs)
+    for (const name of names) {
+      const [original, copy] = [originals.get(name), copies.get(rename(name))]
+      if (original !== undefined) states.set(name, { source: original, target: copy })
+      else if (flags.topics !== undefined) gone.set(name, copy !== undefined || earlier.includes(name))
+    }
   })
+  const deleted = Array.from(gone, ([name, hasExisted]) => {
+    const failure = noSuchTopic(name, { advice: '"samsa topic list" shows the topics of the source.' })
+    if (!hasExisted) throw failure.with({ missing: undefined })
+    return failureIn(name, failure)
+  })
+  const names = [...states.keys()]
+  const copied = new Set(names.filter((name) => states.get(name)?.target !== undefined))
+  const migrations = await readMigrations(route, { sourceId: listed.clusterId, targetId, names, copied }, timeoutMs)
+  const topics = migrations.map((migration) => ({ ...migration, ...states.get(migration.name) }) as SelectedTopic)
+  return { topics, failures: [...unreadable, ...deleted] }
 }
 
-function stateOf(
-  { target, reservation, marks }: Pick<SelectedTopic, 'target' | 'reservation' | 'marks'>,
-  actual: string,
-): SelectedTopic['state'] {
-  if (target === undefined) return 'missing'
-  if (actual !== '') return actual === reservation ? 'reserved' : 'foreign'
-  return marks.length > 0 ? 'cut-over' : 'open'
+/** Returns the selected topics for a command that changes all of them or none. */
+export async function requireTopics(
+  route: Route,
+  flags: RouteFlags,
+  obstacleOf: (topic: SelectedTopic) => TopicFailure | undefined,
+  timeoutMs: number,
+): Promise<readonly SelectedTopic[]> {
+  const { topics, failures } = await selectTopics(route, flags, timeoutMs)
+  const [failure] = [...failures, ...topics.flatMap((topic) => obstacleOf(topic) ?? [])]
+  if (failure !== undefined) throw failure
+  return topics
 }
 
 /** Returns the effective value of a config, or an empty string. */
@@ -103,8 +103,12 @@ function withoutCopies(names: readonly string[], { rename }: Route, flags: Route
   return sources
 }
 
-/** Rejects a group of `--groups` that the source does not list. */
-export async function requireGroups({ source }: Route, { groups }: RouteFlags, timeoutMs: number): Promise<void> {
+/** Rejects an unknown group in `--groups`. It only warns of an unknown topic in `--exclude`, which may appear later. */
+export async function checkNames({ source }: Route, { groups, exclude }: RouteFlags, timeoutMs: number): Promise<void> {
+  const excluded = exclude === undefined ? [] : (await source.retry(timeoutMs, () => source.metadata(exclude))).topics
+  for (const { name, error } of excluded)
+    if (error === 'UNKNOWN_TOPIC_OR_PARTITION' || error === 'INVALID_TOPIC_EXCEPTION')
+      say(`samsa: warning: --exclude names "${name}", which is not a topic of the source.`)
   if (groups === undefined) return
   const ids = (await listGroups(source, timeoutMs)).map(({ groupId }) => groupId)
   const missing = groups.find((id) => !ids.includes(id))

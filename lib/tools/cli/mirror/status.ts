@@ -4,32 +4,54 @@ import type { Cluster } from '../../../client/cluster.ts'
 import { groupByTopic, partitionKey } from '../../../client/topic-partition.ts'
 import { bytes, count } from '../../../common/quantities.ts'
 import { exit, Failure, failureOf } from '../../common/failure.ts'
+import { divergence } from '../../mirror/exact-copy.ts'
 import { type GroupState, groupStateTexts, readGroupStates } from '../../mirror/group-states.ts'
+import { markedEnd, type MigrationState, obstacleTo } from '../../mirror/migration-state.ts'
 import { hasOpenTransaction, lagOf, type PartitionProgress, readProgress } from '../../mirror/progress.ts'
 import { partitionName, type Route } from '../../mirror/route.ts'
+import type { TopicFailure } from '../../mirror/topic-failure.ts'
 import { print, printJson, sayFailure, table } from '../shared/output.ts'
+import { withAdvice } from './advice.ts'
 import { withRoute } from './clusters.ts'
 import type { RouteFlags } from './flags.ts'
-import { requireGroups, type SelectedTopic, selectTopics } from './selection.ts'
+import { checkNames, type SelectedTopic, selectTopics } from './selection.ts'
+
+/** The key `state` has a more general name for these states, on which scripts rely. */
+const generalStates: Readonly<Partial<Record<MigrationState, MigrationState>>> = {
+  recreated: 'foreign',
+  unverified: 'cut-over',
+  diverged: 'cut-over',
+  'rolled-back': 'cut-over',
+  original: 'open',
+  returning: 'open',
+}
+
+const generalState = ({ state }: SelectedTopic): MigrationState => generalStates[state] ?? state
 
 /** The state of a topic. A null value is unknown. */
 interface TopicStatus {
   readonly topic: string
-  readonly state: SelectedTopic['state']
+  readonly state: MigrationState
+  /** The exact state. */
+  readonly phase: MigrationState
+  /** Whether a mirror leaves the topic out until its problem is solved. */
+  readonly parked: boolean
   readonly lag: number | null
   readonly sourceBytes: number | null
   readonly targetBytes: number | null
   readonly partitions: readonly { readonly partition: number; readonly lag: number | null }[]
 }
 
-/** Prints the status. It fails if anything is unknown, or if the source has grown after a cutover. */
+/** Prints the status. It fails if anything is unknown, or if a topic is parked. */
 export function mirrorStatus(flags: RouteFlags): Promise<number> {
   return withRoute(flags, 'reads', async (route, timeoutMs) => {
-    await requireGroups(route, flags, timeoutMs)
-    const selected = await selectTopics(route, flags, timeoutMs)
+    await checkNames(route, flags, timeoutMs)
+    const { topics: selected, failures: unreadable } = await selectTopics(route, flags, timeoutMs)
     const partitions = await readPartitions(route, selected, timeoutMs)
-    const topics = await topicStatuses(route, selected, partitions, timeoutMs)
-    const failures = topics.flatMap((topic) => topicFailure(topic) ?? []).sort((a, b) => b.exitCode - a.exitCode)
+    const parked = [...unreadable, ...parkingFailures(selected, partitions)]
+    const parkedNames = new Set(parked.map(({ topic }) => topic))
+    const topics = (await topicStatuses(route, selected, partitions, timeoutMs)).map((status) => ({ ...status, parked: parkedNames.has(status.topic) }))
+    const failures = [...parked.map((failure) => withAdvice(failure, flags)), ...topics.flatMap(unknownLag)].sort((a, b) => b.exitCode - a.exitCode)
     const groups = await readGroupStates(route, partitions, timeoutMs).catch((error: unknown) => {
       const failure = failureOf(error)
       failures.push(failure.with({ message: `the groups are unknown: ${failure.message}` }))
@@ -41,7 +63,7 @@ export function mirrorStatus(flags: RouteFlags): Promise<number> {
       .filter(hasOpenTransaction)
       .map(({ topic, partition, source }) => ({ topic, partition, offset: source?.stable }))
     const problems = failures.map(({ message }) => message)
-    if (flags.json === true) printJson({ lag: lagOf(partitions), topics, groups, openTransactions, problems })
+    if (flags.json === true) printJson({ lag: unreadable.length > 0 ? null : lagOf(partitions), topics, groups, openTransactions, problems })
     else {
       printTables(topics, groups ?? [])
       for (const open of openTransactions)
@@ -53,12 +75,12 @@ export function mirrorStatus(flags: RouteFlags): Promise<number> {
 }
 
 /** Measures topics in any state. The position of a topic that was cut over is its end at that time. */
-export async function readPartitions(
+async function readPartitions(
   route: Route,
   selected: readonly SelectedTopic[],
   timeoutMs: number,
 ): Promise<readonly PartitionProgress[]> {
-  const byName = new Map(selected.map((topic) => [topic.name, topic]))
+  const byName = new Map(selected.map((topic) => [topic.name, { ...topic, state: generalState(topic) }]))
   const measured = await readProgress(
     route,
     [...byName.keys()],
@@ -68,8 +90,7 @@ export async function readPartitions(
   return measured.map((progress) => {
     const { state, marks } = byName.get(progress.topic) as SelectedTopic
     if (state === 'reserved' || state === 'open') return progress
-    const mark = marks.find(({ partition }) => partition === progress.partition)
-    return { ...progress, position: state === 'foreign' ? undefined : (mark?.offset ?? 0) }
+    return { ...progress, position: state === 'foreign' ? undefined : markedEnd(marks, progress.partition) }
   })
 }
 
@@ -78,18 +99,20 @@ async function topicStatuses(
   selected: readonly SelectedTopic[],
   partitions: readonly PartitionProgress[],
   timeoutMs: number,
-): Promise<readonly TopicStatus[]> {
+): Promise<readonly Omit<TopicStatus, 'parked'>[]> {
   const names = selected.map(({ name }) => name)
   const [sourceSizes, targetSizes] = await Promise.all([
     topicSizes(source, names, timeoutMs),
     topicSizes(target, names.map(rename), timeoutMs),
   ])
   const byTopic = groupByTopic(partitions)
-  return selected.map(({ name: topic, state }) => {
+  return selected.map((migration) => {
+    const [topic, state] = [migration.name, generalState(migration)]
     const own = byTopic.get(topic) ?? []
     return {
       topic,
       state,
+      phase: migration.state,
       lag: lagOf(own),
       sourceBytes: sourceSizes.get(topic) ?? null,
       targetBytes: state === 'missing' ? 0 : (targetSizes.get(rename(topic)) ?? null),
@@ -117,27 +140,26 @@ async function topicSizes(
   return new Map(sums.filter(([, sum]) => !Number.isNaN(sum)))
 }
 
-/** Returns the reason why a topic needs attention, if there is one. */
-export function topicFailure({ topic, state, lag }: Pick<TopicStatus, 'topic' | 'state' | 'lag'>): Failure | undefined {
-  if (state === 'foreign')
-    return new Failure(exit.conflict, `the target has reserved topic "${topic}" for a restore or another source.`)
-  if (lag === null)
-    return new Failure(exit.unreachable, `the lag of topic "${topic}" is unknown.`, {
-      advice: 'A leader does not respond, or the target has no position that fits the source.',
-    })
-  if (state !== 'cut-over' || lag === 0) return undefined
-  return new Failure(exit.conflict, `topic "${topic}" has grown in the source after its cutover.`, {
-    advice:
-      'A producer still uses the source, and its records are not in the target. Move that producer, and send the records again.',
+function parkingFailures(selected: readonly SelectedTopic[], partitions: readonly PartitionProgress[]): readonly TopicFailure[] {
+  const truncated = groupByTopic(partitions.filter(({ source, target }) => (target?.end ?? 0) > (source?.end ?? Infinity)))
+  return selected.flatMap((topic) => {
+    const partition = topic.state === 'reserved' ? truncated.get(topic.name)?.[0] : undefined
+    return obstacleTo('status', topic) ?? topic.parked ?? (partition === undefined ? [] : divergence(partition))
   })
+}
+
+function unknownLag({ topic, lag, parked }: TopicStatus): readonly Failure[] {
+  if (lag !== null || parked) return []
+  const advice = 'A leader does not respond, or the target has no position that fits the source.'
+  return [new Failure(exit.unreachable, `the lag of topic "${topic}" is unknown.`, { advice })]
 }
 
 function printTables(topics: readonly TopicStatus[], groups: readonly GroupState[]): void {
   const shown = (value: number | null, format: (value: number) => string) =>
     value === null ? 'unknown' : format(value)
-  const rows = topics.map(({ topic, state, lag, sourceBytes, targetBytes }) => [
+  const rows = topics.map(({ topic, phase, parked, lag, sourceBytes, targetBytes }) => [
     topic,
-    state,
+    parked ? `${phase},parked` : phase,
     shown(lag, count),
     shown(sourceBytes, bytes),
     shown(targetBytes, bytes),

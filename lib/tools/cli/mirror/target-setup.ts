@@ -1,13 +1,14 @@
 /** Keeps the topics of the target ready for a mirror, and copies ACLs and quotas. All functions throw Failure. */
 import { plural } from '../../../common/quantities.ts'
-import { exit, Failure, usageFailure } from '../../common/failure.ts'
+import { usageFailure } from '../../common/failure.ts'
 import type { Route } from '../../mirror/route.ts'
 import { copyAcls, copyQuotas, missingAcls, missingQuotas } from '../../mirror/security.ts'
+import { isolateFailures, type TopicFailure } from '../../mirror/topic-failure.ts'
 import { type CopiedTopic, type CopyPlan, planCopies } from '../../topics-file/copy-plan.ts'
 import { inheritedBy } from '../../topics-file/copy-rules.ts'
 import { ownConfigs } from '../../topics-file/plan.ts'
-import { say, sayFailure } from '../shared/output.ts'
-import { applyCopyPlan } from '../topic/copied-topics.ts'
+import { say } from '../shared/output.ts'
+import { executeCopyPlan, showCopyPlan } from '../topic/copied-topics.ts'
 import type { MirrorFlags, SettingsFlags } from './flags.ts'
 import type { SelectedTopic } from './selection.ts'
 
@@ -29,23 +30,35 @@ export class TargetSetup {
   }
 
   /** Creates and alters the target topics, or only validates that in a dry run. */
-  async applyTopics(topics: readonly SelectedTopic[]): Promise<CopyPlan> {
-    const [cluster, flags, timeoutMs] = [this.#route.target, this.#flags, this.#timeoutMs]
-    for (const topic of topics) this.#requireUsable(topic)
+  async applyTopics(topics: readonly SelectedTopic[]): Promise<CopyPlan & { readonly failures: readonly TopicFailure[] }> {
+    const [{ target: cluster, rename }, flags, timeoutMs] = [this.#route, this.#flags, this.#timeoutMs]
     const existing = new Map(topics.flatMap(({ target }) => (target === undefined ? [] : [[target.name, target]])))
     const choices = { configs: Object.fromEntries(flags.config ?? []), replicas: flags.replicas }
-    const copies = topics.map((topic) => this.#copyOf(topic))
-    const plan = await planCopies(copies, { cluster, existing, ...choices, where: 'target', timeoutMs })
-    const notes = plan.notes.filter((note) => !this.#notes.has(note))
+    const copies = new Map(topics.map((topic) => [topic.name, this.#copyOf(topic)]))
+    const parts: CopyPlan[] = []
+    const unplanned = await isolateFailures([...copies.keys()], async (names) => {
+      const subset = names.flatMap((name) => copies.get(name) ?? [])
+      parts.push(await planCopies(subset, { cluster, existing, ...choices, where: 'target', timeoutMs }))
+    })
+    const plan = {
+      declared: parts.flatMap(({ declared }) => declared),
+      steps: parts.flatMap(({ steps }) => steps),
+      notes: parts.flatMap(({ notes }) => notes),
+      brokers: parts[0]?.brokers ?? 0,
+    }
+    showCopyPlan({ ...plan, notes: plan.notes.filter((note) => !this.#notes.has(note)) })
     this.#notes = new Set(plan.notes)
-    const [failure, ...others] = await applyCopyPlan(cluster, { ...plan, notes }, timeoutMs, flags)
-    if (failure === undefined) return plan
-    if (flags.keepOffsets === true && failure.message.includes('samsa.restoring'))
-      throw usageFailure(
-        '--keep-offsets needs a Samsa cluster as its target.',
-        'Without it, the records are renumbered.',
-      )
-    for (const other of others) sayFailure(other, flags)
+    const rejected = await isolateFailures([...copies.keys()], (names) => this.#execute(plan, new Set(names.map(rename))))
+    return { ...plan, failures: [...unplanned, ...rejected] }
+  }
+
+  async #execute(plan: CopyPlan, names: ReadonlySet<string>): Promise<void> {
+    const declared = plan.declared.filter(({ name }) => names.has(name))
+    const steps = plan.steps.filter(({ topic }) => names.has(topic))
+    const [failure] = await executeCopyPlan(this.#route.target, { ...plan, declared, steps }, this.#timeoutMs, this.#flags)
+    if (failure === undefined) return
+    if (this.#flags.keepOffsets === true && failure.message.includes('samsa.restoring'))
+      throw usageFailure('--keep-offsets needs a Samsa cluster as its target.', 'Without it, the records are renumbered.')
     throw failure
   }
 
@@ -71,18 +84,5 @@ export class TargetSetup {
       inherited: inheritedBy(source),
       reservation: this.#flags.keepOffsets === true ? reservation : undefined,
     }
-  }
-
-  #requireUsable({ name, state }: SelectedTopic): void {
-    const conflict = (
-      problem: string,
-      advice = 'Delete it there, choose another name with --rename, or select other topics with --topics.',
-    ): Failure => new Failure(exit.conflict, `topic "${this.#route.rename(name)}" ${problem}.`, { advice })
-    if (state === 'foreign')
-      throw conflict('is reserved in the target for a restore or another source, or was recreated in the source')
-    if (state === 'open' && this.#flags.keepOffsets === true)
-      throw conflict('already exists in the target, but offsets can only be kept in a topic that the mirror creates')
-    if (state === 'reserved' && this.#flags.keepOffsets !== true)
-      throw conflict('is being copied with its offsets', 'Add --keep-offsets.')
   }
 }

@@ -72,6 +72,7 @@ export const effects: Readonly<Record<string, Rule<Effect>>> = {
   ...reads('log', 'dump', 'verify'),
   ...reads('mirror', 'status'),
   ...changes('mirror', 'run', 'cutover'),
+  ...destroys('mirror', 'reset'),
   ...changes('node', 'start'),
   ...reads('profile', 'list'),
   ...changes('profile', 'create', 'use'),

@@ -11,14 +11,28 @@ import { ResponseError } from '../../../client/errors.ts'
 import { executeSteps } from '../../topics-file/execution.ts'
 
 /** Prints a plan on stderr, and applies or validates it. Returns the failures. */
-export async function applyCopyPlan(
+export function applyCopyPlan(
   cluster: Cluster,
-  { declared, steps, notes, brokers }: CopyPlan,
+  plan: CopyPlan,
+  timeoutMs: number,
+  flags: { readonly dryRun?: true },
+): Promise<readonly Failure[]> {
+  showCopyPlan(plan)
+  return executeCopyPlan(cluster, plan, timeoutMs, flags)
+}
+
+export function showCopyPlan({ steps, notes }: CopyPlan): void {
+  if (steps.length > 0) say(planTable(steps.map(withoutReservation)))
+  for (const note of notes) say(note)
+}
+
+/** Applies or validates a plan, and returns the failures. It can be repeated. */
+export async function executeCopyPlan(
+  cluster: Cluster,
+  { declared, steps, brokers }: CopyPlan,
   timeoutMs: number,
   { dryRun }: { readonly dryRun?: true },
 ): Promise<readonly Failure[]> {
-  if (steps.length > 0) say(planTable(steps.map(withoutReservation)))
-  for (const note of notes) say(note)
   // A topic is reserved only by its creation. If another process was faster, the topic must stay as it is.
   const reserving = steps.filter((step) => step.kind === 'create' && restoringConfig in step.configs)
   const failures = (await executeSteps(cluster, reserving, timeoutMs, dryRun === true))

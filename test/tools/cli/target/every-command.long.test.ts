@@ -28,6 +28,7 @@ const expected = {
     reassign cancel, reassign status --throttle=1M, schema register, schema set, schema takeover, stream run,
     topic create, topic alter, user create, user create --generate`),
   destroys: list(`
+    mirror reset,
     restore, acl remove, cluster decommission, cluster unregister, cluster finalize-upgrade, config set retention.ms=1,
     config unset samsa.deletion.protection, group delete, group delete-offsets, group reset --execute,
     leader elect --unclean, quorum remove-voter, quota remove, schema delete, storage quarantine remove --execute,
