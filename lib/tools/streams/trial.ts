@@ -5,16 +5,19 @@
 import type { Codec, Decoder } from '../../client/api/codecs.ts'
 import { parseTime } from '../../common/time-text.ts'
 import { partitionForKey } from '../../protocol/murmur2.ts'
-import { keyBytes, keyText } from './core/keys.ts'
+import { keyBytes, keyText } from '../../common/key-text.ts'
+import type { Step } from './core/graph.ts'
 import { MemoryState } from './core/memory-state.ts'
 import { ReversibleState } from './core/reversible-state.ts'
 import { RowsAhead } from './core/rows-ahead.ts'
 import { bufferOf } from './core/state-format.ts'
 import { SubtopologyTask } from './core/task.ts'
+import { defaultIdleMs } from './core/task-time.ts'
 import { toEventTime } from './core/time.ts'
 import type { InputRecord, OutputRecord, Subtopology, Plan, Task, TaskPosition } from './core/types.ts'
+import { warningText } from './core/warnings.ts'
 import { type Duration, milliseconds } from './duration.ts'
-import { planOf } from './plan.ts'
+import { planOf, tableCopies, usesTime } from './plan.ts'
 import type { Program } from './program.ts'
 
 /** Options for `trial()`. */
@@ -52,8 +55,8 @@ export interface TrialRecord<V> {
   readonly headers: Readonly<Record<string, string>>
 }
 
-/** Creates a test driver that runs a program in memory, without a cluster. */
-export function trial(program: Program, options: TrialOptions = {}): Trial {
+/** Creates a test driver that runs a program, or several that share their topics, in memory. */
+export function trial(program: Program | readonly Program[], options: TrialOptions = {}): Trial {
   return new Trial(program, options)
 }
 
@@ -61,26 +64,41 @@ const defaultPartitions = 3
 
 /** A test driver that runs a program on in-memory topics with a simulated clock. */
 export class Trial {
-  readonly #program: Program
-  readonly #plan: Plan
+  readonly #steps: readonly Step[]
+  readonly #plans: readonly Plan[]
   readonly #partitions: (topic: string) => number
   readonly #topics = new Map<string, InputRecord[][]>()
   readonly #tasks: RunningTask[]
+  /** The simulated time at which each partition last received a record. */
+  readonly #receivedAt = new Map<readonly InputRecord[], number>()
+  readonly #warnings: string[] = []
+  /** The quiet time of partitions that must not hold back a `read`. It is longer than any simulated time. */
+  #longQuietMs = 2 ** 48
   #clock: number
   #late = 0
   #unmatched = 0
   #failed = 0
 
-  constructor(program: Program, { partitions = defaultPartitions, start = '2026-01-01' }: TrialOptions) {
-    this.#program = program
+  constructor(
+    program: Program | readonly Program[],
+    { partitions = defaultPartitions, start = '2026-01-01' }: TrialOptions,
+  ) {
+    const graphs = [program].flat().map(({ graph }) => graph)
+    this.#steps = graphs.flatMap(({ steps }) => steps)
     const countOf = (topic: string): number =>
       typeof partitions === 'number' ? partitions : (partitions[topic] ?? defaultPartitions)
-    this.#plan = planOf(program.graph, countOf)
-    const internal = new Map(this.#plan.topics.map((topic) => [topic.name, topic.partitions]))
+    this.#plans = graphs.map((graph) => planOf(graph, countOf))
+    const internal = new Map(this.#plans.flatMap(({ topics }) => topics).map((topic) => [topic.name, topic.partitions]))
     this.#partitions = (topic) => internal.get(topic) ?? countOf(topic)
     this.#clock = toEventTime(new Date(start), 'The option "start"')
-    this.#tasks = this.#plan.parts.flatMap((part) =>
-      Array.from({ length: part.partitions }, (_, partition) => new RunningTask(this.#plan, part, partition)),
+    // As in a worker, the rows of repartitioned tables are copied before records are joined with them.
+    const copied = new Set(tableCopies(this.#steps).values())
+    const rank = ({ inputs }: Subtopology): number => (inputs.some(({ topic }) => copied.has(topic)) ? 0 : 1)
+    const parts = this.#plans.flatMap((plan) =>
+      [...plan.parts].sort((a, b) => rank(a) - rank(b)).map((part) => ({ plan, part })),
+    )
+    this.#tasks = parts.flatMap(({ plan, part }) =>
+      Array.from({ length: part.partitions }, (_, partition) => new RunningTask(plan, part, partition)),
     )
   }
 
@@ -99,11 +117,14 @@ export class Trial {
     return this.#failed
   }
 
+  /** The warnings about dropped records that `samsa stream run` would print. */
+  get warnings(): readonly string[] {
+    return this.#warnings
+  }
+
   /** Sends a record to one of the program's input topics. For a table, a null value deletes the row. */
   send(topic: string, value: unknown, { key, at, partition }: SendOptions = {}): void {
-    const input = this.#program.graph.steps.find(
-      (step) => (step.kind === 'stream' || step.kind === 'table') && step.topic === topic,
-    )
+    const input = this.#steps.find((step) => (step.kind === 'stream' || step.kind === 'table') && step.topic === topic)
     if (input === undefined) throw new Error(`The program does not read "${topic}".`)
     const timestamp = at === undefined ? this.#clock : this.#timeOf(at)
     this.#clock = Math.max(this.#clock, timestamp)
@@ -125,7 +146,10 @@ export class Trial {
   /** Processes all pending input, then returns all records of a topic, ordered by partition and offset. */
   read<V = AnyFields>(topic: string): TrialRecord<V>[] {
     this.#settle()
-    const output = this.#program.graph.steps.find((step) => step.kind === 'to' && step.topic === topic)
+    for (const plan of this.#plans)
+      if (plan.parts.some(({ inputs }) => inputs.length > 1 || inputs[0]?.kind === 'repartition'))
+        this.#reportQuiet(plan, () => undefined)
+    const output = this.#steps.find((step) => step.kind === 'to' && step.topic === topic)
     const codec = output?.kind === 'to' && 'decode' in output.value ? (output.value as Codec<unknown>) : plain
     return (this.#topics.get(topic) ?? []).flatMap((records, partition) =>
       records.map(({ key, value, timestamp, headers }) => ({
@@ -141,11 +165,34 @@ export class Trial {
   /** Advances the simulated clock without sending records, so that windows close. */
   advance(duration: Duration): void {
     this.#settle()
-    // Event times that the program extracts from values advance the simulated clock, just as record timestamps do.
-    this.#clock = Math.max(this.#clock, ...this.#tasks.map(({ task }) => task.time)) + milliseconds(duration)
-    const { idleAfterMs } = this.#plan
-    if (idleAfterMs !== undefined) for (const { task } of this.#tasks) task.advance(this.#clock - idleAfterMs)
-    this.#settle()
+    this.#clock = this.#now + milliseconds(duration)
+    for (const plan of this.#plans) this.#reportQuiet(plan, (quietMs) => Math.max(0, quietMs))
+  }
+
+  /** Event times that the program extracts from values advance the simulated clock, just as record timestamps do. */
+  get #now(): number {
+    return Math.max(this.#clock, ...this.#tasks.map(({ task }) => task.highestTime))
+  }
+
+  /**
+   * Reports which partitions are quiet, once per idle timeout, until that can have reached every sub-topology.
+   * Empty partitions, and quiet ones in strict mode, are always reported. `report` decides about the others.
+   */
+  #reportQuiet(plan: Plan, report: (quietMs: number) => number | undefined): void {
+    if (!usesTime(plan)) return
+    const { idleAfterMs = defaultIdleMs, isStrict, parts } = plan
+    const now = this.#now
+    for (let remaining = parts.length; remaining >= 0; remaining--) {
+      this.#longQuietMs += idleAfterMs
+      for (const { task, partition } of this.#tasks.filter(({ part }) => parts.includes(part)))
+        task.quiet((topic) => {
+          const receivedAt = this.#receivedAt.get(this.#partition(topic)[partition] ?? [])
+          if (receivedAt === undefined || task.highestTime === -Infinity) return this.#longQuietMs
+          if (isStrict) return now - receivedAt >= idleAfterMs ? this.#longQuietMs : undefined
+          return report(now - Math.max(receivedAt, task.highestTime) - remaining * idleAfterMs)
+        })
+      this.#settle()
+    }
   }
 
   /**
@@ -163,7 +210,8 @@ export class Trial {
       isMoving = false
       for (const task of this.#tasks) {
         this.#feed(task)
-        const { records, late, unmatched, failed } = task.commit()
+        const { records, late, unmatched, failed, warnings } = task.commit()
+        this.#warnings.push(...warnings.map(warningText))
         for (const record of records) this.#append(record)
         this.#late += late
         this.#unmatched += unmatched
@@ -197,6 +245,7 @@ export class Trial {
     const chosen = partition ?? (bytes === null ? total : partitionForKey(bytes, partitions.length)) % partitions.length
     const records = partitions[chosen]
     if (records === undefined) throw new Error(`Topic "${topic}" has no partition ${chosen}.`)
+    this.#receivedAt.set(records, this.#clock)
     records.push({
       offset: records.length,
       timestamp,
@@ -235,7 +284,7 @@ class RunningTask {
       const ahead = new RowsAhead(this.#state, table)
       for (const { offset, key, value } of records.slice(from)) if (key !== null) ahead.add(offset, keyText(key), value)
     }
-    const end = { nextOffset: records.length, highWatermark: records.length }
+    const end = { nextOffset: records.length, endOffset: records.length }
     this.task.add({ topic, records: records.slice(from), count: records.length, ...end })
     this.#added.set(topic, records.length)
   }
