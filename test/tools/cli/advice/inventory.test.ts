@@ -32,6 +32,7 @@ const suggested: Readonly<Record<string, { readonly test: string; readonly files
     ],
   },
   'leader elect --unclean': { test: clusters, files: ['tools/cli/explain/diagnosis.ts'] },
+  'mirror reset': { test: 'tools/mirror/parking', files: ['tools/cli/mirror/advice.ts'] },
   'quorum recover': {
     test: 'integration/wrong-disk',
     files: [
