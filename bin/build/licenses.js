@@ -7,14 +7,15 @@ const within = {
   'classic-level': ['deps/leveldb/leveldb-1.20/LICENSE', 'deps/snappy/snappy/COPYING'],
 }
 
+/** Returns the folders of the packages that `files` belong to. */
+export function packageFoldersOf(files) {
+  const folders = files.map((file) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0])
+  return [...new Set(folders)].filter((folder) => folder !== undefined).sort()
+}
+
 /** Returns the license texts of the packages that the bundled `files` belong to. */
 export function licensesOf(files) {
-  const folders = files.map((file) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0])
-  return [...new Set(folders)]
-    .filter((folder) => folder !== undefined)
-    .sort()
-    .map(licenseOf)
-    .join('\n')
+  return packageFoldersOf(files).map(licenseOf).join('\n')
 }
 
 function licenseOf(folder) {

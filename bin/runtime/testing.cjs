@@ -1,4 +1,4 @@
 /** `require('samsa/testing')` */
 'use strict'
 
-module.exports = require('./load.cjs')('../../dist/tools/testing/index.js')
+module.exports = require('./load.cjs')('../../dist/testing/cached.js')

@@ -447,7 +447,7 @@ export const registries: readonly string[] = [
 
 /** Entry points, which no other file needs to import. */
 export const entries: readonly RegExp[] = [
-  /^bin\/runtime\/(program|cached-start|real-timer-promises)\.ts$/,
+  /^bin\/runtime\/(program|cached-start|cached-testing|real-timer-promises)\.ts$/,
   /^lib\/node\/start\/process\/codec-thread\.ts$/,
   /^lib\/platform\/watchdog\/watchdog-program\.ts$/,
   /\.test\.ts$/,

@@ -43,12 +43,12 @@ async function run(words: readonly string[]): Promise<number> {
   // The variable must not reach the processes that this command starts, which have their own lifetimes.
   delete process.env['SAMSA_OWNER_PID']
   if (owner > 0) (await import('./exec/owner-watch.ts')).exitWithOwner(owner)
-  const [{ makeProgram }, { asksForAllCommands, normalizeArguments }, { separateCommand }] = await Promise.all([
-    import('./program.ts'),
+  const [{ programWithOnly }, { asksForAllCommands, normalizeArguments }, { separateCommand }] = await Promise.all([
+    import('./root-command.ts'),
     import('./shared/aliases.ts'),
     import('./exec/command.ts'),
   ])
-  const program = makeProgram(asksForAllCommands(words))
+  const program = (await programWithOnly(words[0])) ?? (await import('./program.ts')).makeProgram(asksForAllCommands(words))
   await program.parseAsync(separateCommand(program, normalizeArguments(program, words)), { from: 'user' })
   return Number(process.exitCode ?? exit.ok)
 }

@@ -27,6 +27,7 @@ import type { LogLevel } from '../../../common/log-levels.ts'
 import { openControlChannel } from '../../local-cluster/control-channel.ts'
 import { directoryLoss } from './directory-watch.ts'
 import { dataDirOf } from '../../../config/resolve.ts'
+import { reportReady } from '../../local-cluster/ready-pipe.ts'
 
 interface StartFlags extends NodeStartFlags {
   /** Set by "samsa up", which starts the node in the cluster directory. The node writes its ready mark there. */
@@ -81,8 +82,11 @@ export async function nodeStart(flags: StartFlags): Promise<void> {
     void directoryLoss(dataDirOf(config)).then((error) => exitAfterFailure(error, logFile))
     if (flags.background === true) {
       await recordReady(node)
+      reportReady()
       exitWhenDirectoryIsDeleted(node.nodeId)
     }
+    // bin/runtime/cached-start.ts saves the code cache after this event.
+    ;(process as NodeJS.EventEmitter).emit('samsa:started')
     tuneGarbageCollection(node.budget.totalBytes)
     const signal = await stopSignal
     logger.info({ nodeId: node.nodeId, signal }, 'stopping')

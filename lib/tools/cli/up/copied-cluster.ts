@@ -4,7 +4,6 @@
  */
 import { existsSync } from 'node:fs'
 import { rename } from 'node:fs/promises'
-import { separateCopy } from '../../../node/start/disk/copied-data.ts'
 import { systemRandom } from '../../../common/system-deps.ts'
 import { logPath, olderLogPath } from '../../local-cluster/cluster-files.ts'
 import {
@@ -58,6 +57,7 @@ async function separateData(
   clusterId: string,
   nodes: readonly NodeState[],
 ): Promise<void> {
+  const { separateCopy } = await import('../../../node/start/disk/copied-data.ts')
   try {
     await separateCopy(dataDir, { clusterId, nodes, peerListener })
   } catch (error) {
