@@ -264,6 +264,12 @@ export interface LogStore {
    * wrong order. Calls `progress` with the number of bytes read so far. Resolves with all faults found.
    */
   verify(topicPartition: TopicPartition, progress: (bytes: number) => void): Promise<readonly LogFault[]>
+  /** Like `verify`, for about a megabyte of batches. The end offset is Infinity if there is nothing at or after `from`. */
+  verifyFrom(topicPartition: TopicPartition, from: Offset): Promise<VerifiedRange>
+  /** Returns the scrubber's saved progress, unless it is missing or corrupt. */
+  scrubProgress(): ScrubProgress | undefined
+  /** Saves the progress without a flush, because losing it only repeats some work. */
+  saveScrubProgress(progress: ScrubProgress): Promise<void>
   /** Returns the saved high watermark, or undefined if there is none. It is available once the log is open. */
   savedHighWatermark(topicPartition: TopicPartition): Offset | undefined
 }
@@ -458,4 +464,19 @@ export class StorageError extends Error {
 /** Whether an error indicates that stored data is corrupt or missing. */
 export function isCorruption(error: unknown): error is StorageError {
   return error instanceof StorageError && error.kind === 'corrupt'
+}
+
+/** The result of verifying a part of a log. */
+export interface VerifiedRange {
+  readonly faults: readonly LogFault[]
+  readonly bytes: number
+  readonly endOffset: Offset
+}
+
+/** The position of the scrubber, which visits the logs in the order of their keys. */
+export interface ScrubProgress {
+  /** The next batch of the current pass, or null between two passes. */
+  readonly next: { readonly key: string; readonly offset: Offset } | null
+  /** The end of the last complete pass, or null if there has been none. */
+  readonly completedAt: Timestamp | null
 }

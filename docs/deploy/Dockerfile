@@ -3,9 +3,12 @@
 FROM node:26-slim
 
 COPY samsa-*.tgz /tmp/samsa.tgz
+# One start creates the code cache, which the image's user may not write.
 # The directories are those of Kafka's images, so that existing volume mounts keep working.
 RUN npm install --global /tmp/samsa.tgz \
   && npm cache clean --force \
+  && samsa up --nodes 1 --port 0 --dir /tmp/warm-up --timeout 120 \
+  && samsa down --wipe --dir /tmp/warm-up \
   && install -d -o 1000 -g 1000 /var/lib/kafka /var/lib/kafka/data /bitnami/kafka /bitnami/kafka/data
 
 USER 1000:1000

@@ -126,6 +126,18 @@ export const samsaConfigs = {
     null,
     'Whether a thread disconnects the clients when a call to the disk has blocked the event loop for `broker.session.timeout.ms`. By default, it runs if another broker uses another file system. It has an effect only on Linux.',
   ),
+  'samsa.scrub.bytes.per.second': define(
+    'long',
+    '5242880',
+    'Maximum rate at which the scrubber verifies stored batches; 0 disables it.',
+    { min: 0 },
+  ),
+  'samsa.scrub.interval.ms': define(
+    'long',
+    '86400000',
+    'Time between the end of one pass of the scrubber and the start of the next.',
+    { min: 1000 },
+  ),
   'samsa.http.listener': define(
     'string',
     null,

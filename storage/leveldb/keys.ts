@@ -20,6 +20,7 @@ export const table = {
   metadataSnapshot: 'T',
   highWatermark: 'W',
   aborted: 'A',
+  scrubProgress: 'V',
 } as const
 
 /** Builds a key from the letter of its table and any number of 64-bit integers. */

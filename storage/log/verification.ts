@@ -8,7 +8,7 @@ import { checkBatch } from '../journal/batch-check.ts'
 import type { IndexPage } from '../index/index-page.ts'
 import type { PageStore } from '../index/page-store.ts'
 import type { BatchLocation } from '../journal/reading.ts'
-import { isCorruption, type LogFault } from '../types.ts'
+import { isCorruption, type LogFault, type VerifiedRange } from '../types.ts'
 import type { StoredBatches } from './batch-reader.ts'
 import { type LogState, unknownEnd } from './log-state.ts'
 
@@ -44,13 +44,8 @@ export async function verifyLog(
   let bytes = 0
   let offset = log.state.startOffset
   while (faults.length < maxFaults && !log.state.dropped && offset < log.state.index.endOffset) {
-    const [state, revision] = [log.state, log.revision]
-    const [{ version }, { lostRanges }] = [state.index, state]
-    offset = Math.max(offset, state.startOffset)
-    const verified = await verifyPage(log, parts, offset)
-    // The log changed during the check, so a fault may be spurious. Verify the same offset again.
-    const hasChanged = log.revision !== revision || state.index.version !== version || state.startOffset > offset
-    if (hasChanged && verified.faults.length > 0) continue
+    const { lostRanges } = log.state
+    const verified = await verifyFrom(log, parts, offset, 'page')
     faults.push(...verified.faults.filter((fault) => !isInHole(lostRanges, fault)))
     bytes += verified.bytes
     progress(bytes)
@@ -60,18 +55,38 @@ export async function verifyLog(
   return faults.sort((a, b) => a.from - b.from)
 }
 
+/**
+ * Verifies the index page that has `from`, with all its batches or with those of one read. If the log has changed in the
+ * meantime, a fault may be spurious, so the result is empty and ends where it began.
+ */
+export async function verifyFrom(
+  log: VerifiedLog,
+  parts: VerificationParts,
+  from: Offset,
+  extent: Extent,
+): Promise<VerifiedRange> {
+  const { state, revision } = log
+  const [offset, { version }] = [Math.max(from, state.startOffset), state.index]
+  if (state.dropped || offset >= state.index.endOffset) return { faults: [], bytes: 0, endOffset: Infinity }
+  const verified = await verifyPage(log, parts, offset, extent)
+  const hasChanged =
+    log.revision !== revision || state.index.version !== version || state.startOffset > offset || log.state.dropped
+  return hasChanged && verified.faults.length > 0 ? { faults: [], bytes: 0, endOffset: offset } : verified
+}
+
+type Extent = 'page' | 'one read'
+
 /** Whether a fault is part of a range that is already reported as lost. */
 function isInHole(lostRanges: LogState['lostRanges'], { from, to }: LogFault): boolean {
   return lostRanges.some((lost) => lost.from <= from && to <= lost.to)
 }
 
-interface VerifiedPage {
-  readonly faults: readonly LogFault[]
-  readonly bytes: number
-  readonly endOffset: Offset
-}
-
-async function verifyPage(log: VerifiedLog, parts: VerificationParts, offset: Offset): Promise<VerifiedPage> {
+async function verifyPage(
+  log: VerifiedLog,
+  parts: VerificationParts,
+  offset: Offset,
+  extent: Extent,
+): Promise<VerifiedRange> {
   const { state } = log
   const { index, source } = state
   await parts.pages.prefetchDirectory(state, offset)
@@ -97,8 +112,19 @@ async function verifyPage(log: VerifiedLog, parts: VerificationParts, offset: Of
       fault: `an index page ends at ${before}, but the next one begins at ${firstOffset}`,
     })
   faults.push(...orderFaults(page))
-  const verified = await verifyBatches(log, parts, page)
-  return { faults: [...faults, ...verified.faults], bytes: verified.bytes, endOffset }
+  const isWhole = extent === 'page' || faults.length > 0
+  const first = isWhole ? 0 : page.find(offset)
+  const last = isWhole ? page.count : endOfRead(page, first)
+  const verified = await verifyBatches(log, parts, page, [first, last])
+  return { faults: [...faults, ...verified.faults], bytes: verified.bytes, endOffset: page.bases[last] ?? endOffset }
+}
+
+/** Returns the index after the last entry that one read can include. */
+function endOfRead({ sizes, count }: IndexPage, first: number): number {
+  let end = first
+  for (let sum = 0; end < count && (sum === 0 || sum + (sizes[end] as number) <= readBytes); end++)
+    sum += sizes[end] as number
+  return end
 }
 
 function* orderFaults(page: IndexPage): Generator<LogFault> {
@@ -123,13 +149,13 @@ async function verifyBatches(
   { state, storedEndOffset }: VerifiedLog,
   { batches }: VerificationParts,
   page: IndexPage,
-): Promise<Omit<VerifiedPage, 'endOffset'>> {
+  [first, last]: readonly [number, number],
+): Promise<Omit<VerifiedRange, 'endOffset'>> {
   const faults: LogFault[] = []
   let bytes = 0
-  for (let i = 0; i < page.count;) {
+  for (let i = first; i < last;) {
     const part: number[] = []
-    for (let sum = 0; i < page.count && (sum === 0 || sum + (page.sizes[i] as number) <= readBytes); i++) {
-      sum += page.sizes[i] as number
+    for (const end = endOfRead(page, i); i < end; i++) {
       // Skip batches below the log start, which may already have been deleted.
       if ((page.ends[i] as Offset) > state.startOffset && (page.ends[i] as Offset) <= storedEndOffset) part.push(i)
     }

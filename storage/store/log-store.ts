@@ -27,14 +27,23 @@ import type { DirectFiles } from '../segment-files/direct-files.ts'
 import { DirectPolicy } from '../log/direct-policy.ts'
 import { DrainThrottle } from '../log/drain-throttle.ts'
 import type { SegmentFolder } from '../segment-files/segment-folder.ts'
-import { type LogFault, type LogStore, type PartitionLog, StorageError, type StoreState } from '../types.ts'
+import {
+  type LogFault,
+  type ScrubProgress,
+  type VerifiedRange,
+  type LogStore,
+  type PartitionLog,
+  StorageError,
+  type StoreState,
+} from '../types.ts'
 import type { StoredBatches } from '../log/batch-reader.ts'
 import { LogState } from '../log/log-state.ts'
 import { Maintenance } from './maintenance.ts'
 import { type LogHost, StoredLog, writeCreateMarker } from '../log/stored-log.ts'
 import { TailCache } from '../log/tail-cache.ts'
-import { verifyLog } from '../log/verification.ts'
+import { verifyFrom, verifyLog } from '../log/verification.ts'
 import type { Turns } from '../../lib/io/turns.ts'
+import { putScrubProgress, readScrubProgress } from '../index/scrub-progress.ts'
 
 /** The components and options of the log store. */
 export interface LogStoreParts {
@@ -283,6 +292,22 @@ export class NodeLogStore implements LogStore, LogHost {
     if (log === undefined) return [{ from: -1, to: -1, fault: 'there is no such log' }]
     await this.queue.stored().catch(() => undefined)
     return verifyLog(log, this, progress)
+  }
+
+  async verifyFrom(topicPartition: TopicPartition, from: Offset): Promise<VerifiedRange> {
+    const log = this.#logs.get(partitionKey(topicPartition))
+    return log === undefined
+      ? { faults: [], bytes: 0, endOffset: Infinity }
+      : await verifyFrom(log, this, from, 'one read')
+  }
+
+  scrubProgress(): ScrubProgress | undefined {
+    return readScrubProgress(this.#parts.index)
+  }
+
+  async saveScrubProgress(progress: ScrubProgress): Promise<void> {
+    if (this.queue.stopped !== undefined) throw this.queue.stopped
+    await this.#parts.index.write([putScrubProgress(progress)], false)
   }
 
   savedHighWatermark(topicPartition: TopicPartition): Offset | undefined {

@@ -135,7 +135,9 @@ async function storeOf(connection: Connection, broker: NodeId): Promise<BrokerFa
   const { isFinalized, format, journalBytes, segmentBytes, unmigratedBytes, drainProblem } = response
   const store = { broker, isFinalized, format, journalBytes, segmentBytes, unmigratedBytes, drainProblem }
   const { missingFiles, firstMissingFile, unreadableFile } = response
-  return { ...store, missingFiles, firstMissingFile, unreadableFile }
+  const ageMs = response.scrubber?.lastPassAgeMs ?? -1
+  const scrubber = response.scrubber && { ...response.scrubber, lastPassAgeMs: ageMs < 0 ? null : ageMs }
+  return { ...store, missingFiles, firstMissingFile, unreadableFile, scrubber }
 }
 
 /** Returns what a broker has observed over time. Throws KafkaError. */

@@ -28,6 +28,19 @@ export interface StoreEntry {
   readonly missingFiles: number
   readonly firstMissingFile: string | null
   readonly unreadableFile: string | null
+  /** Null for a release without a scrubber. */
+  readonly scrubber: ScrubFacts | null
+}
+
+/** The results of a broker's scrubber. The counts start at 0 with each process. */
+export interface ScrubFacts {
+  /** The time since the last complete pass, or null if there has been none. */
+  readonly lastPassAgeMs: number | null
+  readonly verifiedBytes: number
+  readonly findings: number
+  readonly lastFinding: string | null
+  /** The number of logs that are corrupt now, whichever reader has found that. */
+  readonly unrepairedLogs: number
 }
 
 /** A broker's responses about itself. Apache Kafka and earlier releases provide only some of them. */

@@ -174,6 +174,7 @@ export interface NodeBroker extends Broker {
   handlePeerRequest(payload: Payload): Promise<Payload>
   readonly share: ShareService
   readonly repair: Pick<RepairQueries, 'respond'>
+  readonly partitions: LocalReplicas['all']
 }
 
 /** Opens the logs of this node's replicas, deletes the logs of removed replicas, and follows metadata changes. */
@@ -252,8 +253,9 @@ function peerEvents(
   { health }: BrokerDeps,
   replicas: LocalReplicas,
   ticks: ReplicaTicks,
-): Pick<NodeBroker, 'hasLed' | 'respondToPoll' | 'verdictsChanged'> {
+): Pick<NodeBroker, 'partitions' | 'hasLed' | 'respondToPoll' | 'verdictsChanged'> {
   return {
+    partitions: () => replicas.all(),
     hasLed: (topicPartition) => replicas.get(topicPartition)?.hasLed === true,
     respondToPoll: (poll, statements) =>
       respondToPoll(poll, (id) => replicas.get(id)?.replica?.role, health, statements),

@@ -1,4 +1,5 @@
 /** The interface of API handlers: schema, handler and error response. Each file under apis/ defines one. */
+import type { ScrubFacts } from '../../common/health/facts.ts'
 import type { BrokerHealth } from '../../common/health/reports.ts'
 import type { Authorizer } from '../authorizer/authorizer.ts'
 import type { ErrorName } from '../../common/errors.ts'
@@ -92,6 +93,7 @@ export interface Services {
   readonly dataDir: string
   diskSpace(): Promise<DiskSpace>
   storeLayout(): StoreLayout
+  readonly scrubFacts?: (() => ScrubFacts | undefined) | undefined
   /** Returns the latest epochs of the metadata log, oldest first. */
   metadataEpochs(): readonly LineageEpoch[]
   /**

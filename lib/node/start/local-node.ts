@@ -22,6 +22,8 @@ import { NodeMetrics } from './metrics/node-metrics.ts'
 import type { NodeOptions } from './types.ts'
 import type { NodeBudget } from './budget.ts'
 import { budgetMetrics } from './metrics/budget-metrics.ts'
+import type { Scrubber } from '../broker/recovery/scrubber.ts'
+import { scrubMetrics } from './metrics/scrub-metrics.ts'
 
 /** The components of the node that have started so far. */
 export interface NodeParts {
@@ -37,6 +39,7 @@ export interface NodeParts {
   readonly lease?: LeaseWatch
   readonly broker?: NodeBroker
   readonly health?: HealthMonitor
+  readonly scrubber?: Scrubber
   /** The endpoints at which this node serves clients. */
   readonly endpoints?: readonly Endpoint[]
   /** Whether the node is currently serving clients. */
@@ -149,6 +152,7 @@ export class LocalNodeView implements LocalNode {
     const { quorum, broker, store, certificates, health } = this.#parts
     return [
       ...(await this.counters.families(quorum, broker, store?.layout())),
+      ...(this.parts.scrubber ? scrubMetrics(this.parts.scrubber.describe()) : []),
       ...(health ? healthMetrics(health.report) : []),
       ...(certificates ? [certificates.metric()] : []),
       ...(this.#parts.budget ? budgetMetrics(this.#parts.budget, store) : []),

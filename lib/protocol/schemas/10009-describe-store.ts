@@ -1,5 +1,5 @@
 /** DescribeStore (10009), version 0, a Samsa extension: describes the store of the receiving node. */
-import { api, bool, int16, int32, int64, string } from '../schema.ts'
+import { api, bool, int16, int32, int64, string, struct } from '../schema.ts'
 
 export const describeStore = api(10009, 'DescribeStore', '0', '0+', {
   request: {},
@@ -23,5 +23,17 @@ export const describeStore = api(10009, 'DescribeStore', '0', '0+', {
     firstMissingFile: string('0+', { nullable: '0+', default: null, tag: 1 }),
     /** The last file that the disk has failed to read since the node started, or null. */
     unreadableFile: string('0+', { nullable: '0+', default: null, tag: 2 }),
+    /** See `ScrubFacts`. The age is -1 before the first complete pass. */
+    scrubber: struct(
+      '0+',
+      {
+        lastPassAgeMs: int64('0+'),
+        verifiedBytes: int64('0+'),
+        findings: int32('0+'),
+        lastFinding: string('0+', { nullable: '0+' }),
+        unrepairedLogs: int32('0+'),
+      },
+      { nullable: '0+', default: null, tag: 3 },
+    ),
   },
 })

@@ -48,7 +48,8 @@ async function run(words: readonly string[]): Promise<number> {
     import('./shared/aliases.ts'),
     import('./exec/command.ts'),
   ])
-  const program = (await programWithOnly(words[0])) ?? (await import('./program.ts')).makeProgram(asksForAllCommands(words))
+  const program =
+    (await programWithOnly(words[0])) ?? (await import('./program.ts')).makeProgram(asksForAllCommands(words))
   await program.parseAsync(separateCommand(program, normalizeArguments(program, words)), { from: 'user' })
   return Number(process.exitCode ?? exit.ok)
 }

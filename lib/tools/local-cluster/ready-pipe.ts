@@ -20,9 +20,15 @@ export function readyPipeOptions(): { readonly stdio: 'pipe'[]; readonly env: No
 export function watchReadyPipe({ pid, stdio }: ChildProcess): void {
   const pipe = stdio[descriptor] as Socket | undefined
   if (pipe === undefined) return
-  pipe.on('error', () => undefined).resume().unref()
+  pipe
+    .on('error', () => undefined)
+    .resume()
+    .unref()
   const closed = new Promise((resolve) => pipe.once('close', resolve))
-  openPipes.set(pid, closed.then(() => void openPipes.delete(pid)))
+  openPipes.set(
+    pid,
+    closed.then(() => void openPipes.delete(pid)),
+  )
 }
 
 /** Resolves when the node is ready or has exited. Returns undefined unless this process has an open pipe to it. */

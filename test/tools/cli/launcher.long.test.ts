@@ -1,7 +1,7 @@
 /** Tests the package's executable: its errors without a build or on an old Node.js, and its compile cache. */
 import { readFileSync } from 'node:fs'
 import { chmod, cp, mkdir, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises'
-import { join, resolve } from 'node:path'
+import { basename, join, resolve } from 'node:path'
 import t from 'tap'
 import { assertMatch, containing } from '../../support/assertions.ts'
 import { runChild } from '../../support/children.ts'
@@ -50,10 +50,9 @@ t.test('the compile cache is used only if it is intact and matches the source fi
   const works = { code: 0, stdout: /^Usage: samsa /, stderr: /^$/ }
 
   assertMatch(t, await run('--help'), works)
-  const names = await readdir(compiled)
-  const sourceOf = (name: string): string => join(folder, 'bin', name.replace(/-v\d+\..*$/, '.js'))
-  const help = names.find((name) => readFileSync(sourceOf(name), 'utf8').includes('Run a cluster')) ?? ''
-  const cache = join(compiled, help)
+  // The second run adds its compiled functions too.
+  await run('--help')
+  const cache = join(compiled, (await readdir(compiled))[0] ?? '')
   const { ino } = await stat(cache)
   assertMatch(t, await run('--help'), works)
   t.equal((await stat(cache)).ino, ino, 'V8 has accepted it')
@@ -61,7 +60,7 @@ t.test('the compile cache is used only if it is intact and matches the source fi
   const otherRelease = join(folder, 'other-release.cjs')
   await writeFile(otherRelease, "Object.defineProperty(process, 'version', { value: `${process.version}0` })")
   await runChild(process.execPath, ['-r', otherRelease, join(folder, 'bin/samsa.js'), '--help'])
-  const copies = (await readdir(compiled)).filter((name) => sourceOf(name) === sourceOf(help))
+  const copies = await readdir(compiled)
   t.equal(copies.length, 2, 'another release of Node.js with the same V8 has its own cache')
 
   const intact = await readFile(cache)
@@ -71,7 +70,10 @@ t.test('the compile cache is used only if it is intact and matches the source fi
     t.notOk(damaged.equals(await readFile(cache)), 'it is written again')
   }
 
-  const program = sourceOf(help)
+  const sources = (await readdir(join(folder, 'bin'))).map((name) => join(folder, 'bin', name))
+  const program = sources.find(
+    (path) => intact.includes(basename(path)) && readFileSync(path).includes('"Run a cluster"'),
+  )
   await writeFile(program, (await readFile(program, 'utf8')).replace('Run a cluster', 'RUN A CLUSTER'))
   assertMatch(
     t,

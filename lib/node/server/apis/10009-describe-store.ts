@@ -5,7 +5,7 @@ import { isStoreUpgradeFinalized } from '../../controller/features.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
 import { requireCluster } from '../security/authorization.ts'
 
-export function describeStoreApi({ quorum, storeLayout }: Services): ApiHandler {
+export function describeStoreApi({ quorum, storeLayout, scrubFacts }: Services): ApiHandler {
   return defineApi({
     schema: describeStore,
     handle(_, context) {
@@ -13,6 +13,7 @@ export function describeStoreApi({ quorum, storeLayout }: Services): ApiHandler 
       const layout = storeLayout()
       const { format, journalBytes, segmentBytes, unmigratedBytes, drainProblem = null, isDiskSlow } = layout
       const isFinalized = isStoreUpgradeFinalized(quorum.image)
+      const scrubber = scrubFacts?.()
       return {
         errorCode: 0,
         isFinalized,
@@ -25,6 +26,8 @@ export function describeStoreApi({ quorum, storeLayout }: Services): ApiHandler 
         missingFiles: layout.missingFiles.length,
         firstMissingFile: layout.missingFiles[0] ?? null,
         unreadableFile: layout.unreadableFile ?? null,
+        scrubber:
+          scrubber === undefined ? null : { ...scrubber, lastPassAgeMs: Math.round(scrubber.lastPassAgeMs ?? -1) },
       }
     },
     errorResponse: (_, error, errorMessage) => ({ errorCode: errorCode(error), errorMessage }),

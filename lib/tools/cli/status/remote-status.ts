@@ -13,6 +13,7 @@ import type { NodeFacts } from '../../../common/health/facts.ts'
 import { clusterFlagsOf, problemLines, stateCell, warningLines } from '../shared/health-text.ts'
 import { resolveTarget } from '../target/resolve.ts'
 import { dutiesOf, exitCodeOfWarnings, type NodeDuties, sharedView, type SharedView } from './shared-view.ts'
+import { scrubNotes } from './scrub-notes.ts'
 
 /** A node. null means unknown or not applicable. */
 interface RemoteNode extends NodeDuties {
@@ -85,6 +86,7 @@ function show(view: RemoteView, clusterFlag: string): void {
   const trouble = health.rating === 'unknown' ? styled('in an unknown state', 'yellow') : styled('not healthy', 'red')
   print(`Cluster ${clusterId ?? '(no id)'} is ${healthy ? styled('healthy', 'green') : trouble}.`)
   for (const line of problemLines(health.problems, clusterFlag)) print(`  ${line}`)
+  for (const line of scrubNotes(stores)) print(line)
   for (const line of [...quarantineWarnings(quarantine), ...storeNotes(stores, clusterFlag)])
     print(`  ${styled(line, 'yellow')}`)
   for (const line of warningLines(health, clusterFlag)) print(`  ${line}`)

@@ -23,6 +23,7 @@ import { problemLines, stateCell, warningLines } from '../shared/health-text.ts'
 import { exitCodeOfWarnings } from './shared-view.ts'
 import { isSlowness, type Problem } from '../../../common/health/problem.ts'
 import { describeFullDisks } from '../../../common/health/node-conditions.ts'
+import { scrubNotes } from './scrub-notes.ts'
 
 /** Shows every node. The exit code is 3 if a node or the quorum is down, and 1 if a node is slow or impaired. */
 export async function status(given: StatusFlags): Promise<number> {
@@ -94,6 +95,7 @@ function warningsOf({ dir, nodes, lackingTopics, ignoringAcls, quarantine, store
     ...(lackingTopics ?? []).map((topic) => styled(describeLackingTopic(topic, dir), 'yellow')),
     ...(days < renewalDays ? [styled(renewal, 'yellow')] : []),
     ...(ignoringAcls.length > 0 ? [styled(ignored, 'red')] : []),
+    ...scrubNotes(stores),
     ...[...quarantineWarnings(quarantine), ...storeNotes(stores, dirFlag(dir))].map((line) => styled(line, 'yellow')),
   ]
 }

@@ -1,0 +1,58 @@
+/** Damage in a copy that nobody reads is found and repaired without an operator. */
+import { closeSync, openSync, readdirSync, readFileSync, writeSync } from 'node:fs'
+import { join } from 'node:path'
+import t from 'tap'
+import { Admin, Producer } from '../../lib/client/index.ts'
+import { assertMatch } from '../support/assertions.ts'
+import { startCluster } from '../support/cluster-processes.ts'
+import { runCommand } from '../support/commands.ts'
+import { range } from '../support/range.ts'
+import { until } from '../support/waiting.ts'
+
+const limitMs = 300_000
+
+/** Changes one byte of a record in a segment file. Returns false if no segment file has the record yet. */
+function damage(dataDir: string, text: string): boolean {
+  const folder = join(dataDir, 'segments')
+  for (const name of readdirSync(folder, { recursive: true }).filter((file) => file.endsWith('.log'))) {
+    const position = readFileSync(join(folder, name)).indexOf(text)
+    if (position < 0) continue
+    const descriptor = openSync(join(folder, name), 'r+')
+    writeSync(descriptor, '#', position)
+    closeSync(descriptor)
+    return true
+  }
+  return false
+}
+
+t.test('a flipped byte in a segment file of a follower is repaired', async (t) => {
+  const cluster = await startCluster({ set: { 'samsa.scrub.interval.ms': '1000' } })
+  const bootstrapServers = cluster.nodes.map(({ port }) => `127.0.0.1:${port}`).join()
+  const [admin, producer] = [new Admin({ bootstrapServers }), new Producer({ bootstrapServers })]
+  t.teardown(() => Promise.all([admin.close(), producer.close()]).then(() => cluster.end()))
+  const run = (words: string) => runCommand([...words.split(' '), '--bootstrap', bootstrapServers])
+  const partitionOf = async () => (await admin.describeTopic('orders')).partitions[0]
+  await admin.createTopic('orders', { partitions: 1, replicationFactor: 3 })
+  for (const index of range(8)) await producer.send('orders', [{ value: `order ${index} `.padEnd(500_000, 'x') }])
+  const follower = cluster.node(((await partitionOf()).leader % 3) + 1)
+  await until('a segment file has the record', () => damage(follower.dataDir, 'order 6 '), limitMs)
+
+  const report = await until(
+    'the repair has begun',
+    async () => {
+      const { stdout, stderr } = await run('status')
+      return (stdout + stderr).includes('No corrupt copy is left') && stdout + stderr
+    },
+    limitMs,
+  )
+  assertMatch(
+    t,
+    report,
+    new RegExp(`node ${follower.id} has found 1 corrupt log, most recently orders-0 at offset 6: the checksum`),
+  )
+  await until('all replicas are in sync', async () => (await partitionOf()).isr.length === 3, limitMs)
+  assertMatch(t, await run('storage verify orders'), { code: 0 })
+  await until('status shows the age of a pass', async () =>
+    /Last complete scrub: .* ago/.test((await run('status')).stdout),
+  )
+})
