@@ -12,14 +12,17 @@ export { schemaCodec, type SchemaCodec, type SchemaCodecOptions } from '../../cl
 export type { About, WindowBounds } from './core/graph.ts'
 export type { Duration } from './duration.ts'
 export {
+  type JoinWindow,
   type Program,
   program,
   type ProgramOptions,
   type Stream,
   type Table,
+  type TableOptions,
   type Window,
   type Windowed,
   type Windows,
 } from './program.ts'
+export { sql, type SqlOptions } from './sql.ts'
 export type { RunOptions } from './worker/run.ts'
 export { type AnyFields, type SendOptions, type Trial, trial, type TrialOptions, type TrialRecord } from './trial.ts'

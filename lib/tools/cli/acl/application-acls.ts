@@ -2,11 +2,11 @@
 import { existsSync } from 'node:fs'
 import { type Acl, type AclOperation, type AclResourceType, clusterName } from '../../../common/acls.ts'
 import { usageFailure } from '../../common/failure.ts'
-import { planOf } from '../../streams/plan.ts'
+import { outputTopics, planOf } from '../../streams/plan.ts'
 import type { ConnectorFile } from '../../connect/config.ts'
 import { readConnectorFile } from '../connect/config-files.ts'
 import { say } from '../shared/output.ts'
-import { loadProgram } from '../stream/load-program.ts'
+import { loadPrograms } from '../stream/load-program.ts'
 import { parseHost, principalOf } from './syntax.ts'
 
 type Rule = Pick<Acl, 'resourceType' | 'patternType' | 'resourceName' | 'operation'>
@@ -52,13 +52,13 @@ const requiredRules = {
       if (on.length === 0) throw usageFailure(`cannot determine the topics of stream application "${name}".`, example)
       return streamRules(name)
     }
-    const graph = await loadProgram(name)
-    const { parts } = planOf(graph, () => 1)
-    const inputs = parts.flatMap((part) =>
-      part.inputs.flatMap(({ kind, topic }) => (kind === 'repartition' ? [] : topic)),
-    )
-    const outputs = parts.flatMap((part) => part.graph.flatMap((step) => (step.kind === 'to' ? step.topic : [])))
-    return [...streamRules(graph.name), ...inputs.flatMap(reads), ...outputs.flatMap(writes)]
+    return (await loadPrograms(name)).graphs.flatMap((graph) => {
+      const plan = planOf(graph, () => 1)
+      const inputs = plan.parts.flatMap((part) =>
+        part.inputs.flatMap(({ kind, topic }) => (kind === 'repartition' ? [] : topic)),
+      )
+      return [...streamRules(graph.name), ...inputs.flatMap(reads), ...outputTopics(plan).flatMap(writes)]
+    })
   },
 
   async connect(name: string, on: readonly string[]): Promise<readonly Rule[]> {

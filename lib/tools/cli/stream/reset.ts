@@ -3,26 +3,31 @@ import type { StreamResetFlags } from './flags.ts'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { commitOffsets } from '../../../client/admin/group-offsets.ts'
-import { deleteGroups, describeGroup } from '../../../client/admin/groups.ts'
+import { deleteGroups } from '../../../client/admin/groups.ts'
 import { latestTimestamp, listOffsets } from '../../../client/admin/offsets.ts'
 import { deleteTopics } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import { ResponseError } from '../../../client/errors.ts'
 import { GroupCoordinator } from '../../../client/group-coordinator.ts'
+import type { Graph } from '../../streams/core/graph.ts'
 import type { Plan } from '../../streams/core/types.ts'
 import { planIn } from '../../streams/worker/run-tasks.ts'
 import { rejectDryRunWithExecute } from '../shared/dry-run.ts'
 import { withCluster } from '../shared/with-cluster.ts'
-import { exit, Failure } from '../../common/failure.ts'
+import { exit } from '../../common/failure.ts'
 import { print, printJson, say } from '../shared/output.ts'
-import { loadProgram } from './load-program.ts'
+import { loadPrograms } from './load-program.ts'
 import { programFailure } from './program-failure.ts'
+import { untilStopped } from './until-stopped.ts'
 
 /** Shows what would be deleted, and with `--execute` deletes it. */
 export async function streamReset(file: string, flags: StreamResetFlags): Promise<number> {
-  const { to, execute = false, json, dir } = flags
   rejectDryRunWithExecute(flags)
-  const graph = await loadProgram(file)
+  for (const graph of (await loadPrograms(file, flags.only)).graphs) await resetProgram(graph, flags)
+  return exit.ok
+}
+
+function resetProgram(graph: Graph, flags: StreamResetFlags): Promise<void> {
+  const { to, execute = false, json, dir } = flags
   return withCluster(flags, async (cluster, timeoutMs) => {
     const plan = await planIn(cluster, graph).catch((error: unknown) => {
       throw programFailure(error, graph.name)
@@ -47,27 +52,7 @@ export async function streamReset(file: string, flags: StreamResetFlags): Promis
     if (json === true) printJson({ program: plan.program, executed: execute, topics: names, state })
     else if (execute) say(`Deleted. "${plan.program}" will start at the ${to} record.`)
     else say('Nothing was deleted. Add --execute to delete this.')
-    return exit.ok
   })
-}
-
-/** Waits until the group is empty. A process that has exited remains a member for another 10 s. */
-async function untilStopped(cluster: Cluster, group: string, timeoutMs: number): Promise<void> {
-  const giveUpAt = performance.now() + timeoutMs
-  for (let isFirst = true; ; isFirst = false) {
-    const members = await describeGroup(cluster, group, timeoutMs).then(
-      (description) => description.members.length,
-      (error: unknown) => {
-        if (error instanceof ResponseError && error.error === 'GROUP_ID_NOT_FOUND') return 0
-        throw error
-      },
-    )
-    if (members === 0) return
-    if (performance.now() > giveUpAt)
-      throw new Failure(exit.conflict, `"${group}" is running.`, { advice: 'Stop it first.' })
-    if (isFirst) say(`Waiting until "${group}" has stopped.`)
-    await cluster.delay(500)
-  }
 }
 
 async function commitEnds(cluster: Cluster, plan: Plan, timeoutMs: number): Promise<void> {
@@ -76,7 +61,7 @@ async function commitEnds(cluster: Cluster, plan: Plan, timeoutMs: number): Prom
   const queries = infos.flatMap(({ name, partitions }) =>
     partitions.map(({ partition }) => ({ topic: name, partition, timestamp: latestTimestamp })),
   )
-  const ends = await listOffsets(cluster, queries, timeoutMs)
+  const ends = await listOffsets(cluster, queries, timeoutMs, 'readCommitted')
   for (const { error } of await commitOffsets(new GroupCoordinator(cluster, plan.program), ends, timeoutMs))
     if (error !== undefined) throw error
 }
