@@ -13,6 +13,7 @@ import type { NodeFacts } from '../../../common/health/facts.ts'
 import { clusterFlagsOf, problemLines, stateCell, warningLines, outageLines } from '../shared/health-text.ts'
 import { resolveTarget } from '../target/resolve.ts'
 import { dutiesOf, exitCodeOfWarnings, type NodeDuties, sharedView, type SharedView } from './shared-view.ts'
+import { scrubNotes } from './scrub-notes.ts'
 
 /** A node. null means unknown or not applicable. */
 interface RemoteNode extends NodeDuties {
@@ -96,6 +97,7 @@ function show(view: RemoteView, clusterFlag: string): void {
   print(`Cluster ${clusterId ?? '(no id)'} is ${healthy ? styled('healthy', 'green') : trouble}.`)
   for (const line of problemLines(health.problems, clusterFlag)) print(`  ${line}`)
   for (const line of outageLines(health)) print(`  ${line}`)
+  for (const line of scrubNotes(stores)) print(line)
   const unreachable = view.unreachableAddresses.map(
     ({ id, address }) =>
       `Node ${id} cannot be reached from here at its advertised address ${address}, so clients on this machine cannot use it. Check advertised.listeners.`,
