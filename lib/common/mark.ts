@@ -1,4 +1,4 @@
-/** Marks for the cluster simulator (docs/testing.md#marks-and-step-faults). */
+/** Marks for the cluster simulator (docs/internals/test-suite.md#marks-and-step-faults). */
 import type { NodeId } from './ids.ts'
 
 /**

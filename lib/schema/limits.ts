@@ -1,4 +1,4 @@
-/** Limits on schemas and values, which are untrusted data. docs/schema-registry.md lists them. */
+/** Limits on schemas and values, which are untrusted data. docs/develop/schema-registry.md lists them. */
 import { SchemaError } from './errors.ts'
 
 /** The maximum size of a schema's text. */

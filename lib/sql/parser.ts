@@ -1,4 +1,4 @@
-/** Parses queries; the grammar is in docs/sql.md. */
+/** Parses queries; the grammar is in docs/develop/sql.md. */
 import { ExpressionParser, reserved } from './expression-parser.ts'
 import { durationOf, tokensOf } from './lexer.ts'
 import {

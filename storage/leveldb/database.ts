@@ -123,7 +123,7 @@ function openingError(error: unknown, operation: string): StorageError {
  * backup would be missing records that other replicas have.
  */
 export const corruptStoreAdvice =
-  'Move the directory away, and start the node with an empty one to replicate the data again. If no other replica exists, see docs/recovery.md.'
+  'Move the directory away, and start the node with an empty one to replicate the data again. If no other replica exists, see docs/operate/recovery.md.'
 
 function damagedFiles(operation: string, text: string, cause: unknown): StorageError {
   const advice = `Nothing was changed. ${corruptStoreAdvice}`

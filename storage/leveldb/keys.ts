@@ -1,4 +1,4 @@
-/** Keys of the index database. docs/storage.md describes its tables. */
+/** Keys of the index database. docs/internals/storage.md describes its tables. */
 import type { KeyRange } from './database.ts'
 import { readLong, writeLong } from './longs.ts'
 

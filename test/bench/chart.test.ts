@@ -1,8 +1,8 @@
-/** Draws the ratios in the first table of docs/benchmarks.md, and rewrites the committed chart if UPDATE is 1. */
+/** Draws the ratios in the first table of docs/reference/benchmarks.md, and rewrites the committed chart if UPDATE is 1. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import t from 'tap'
 
-const [page, target] = ['docs/benchmarks.md', 'docs/benchmarks.svg']
+const [page, target] = ['docs/reference/benchmarks.md', 'docs/reference/benchmarks.svg']
 const [width, top, rowHeight] = [900, 64, 40]
 const colors = { speed: '#0b62a4', efficiency: '#c2570c' }
 /** The axis is logarithmic, so that twice and half have the same distance from Kafka. */

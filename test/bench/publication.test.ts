@@ -33,7 +33,7 @@ t.test('tables have the ratios of the rounds, and name a cluster that has not co
 })
 
 t.test('the pages have a place for every section', async (t) => {
-  const pages = readFileSync('README.md', 'utf8') + readFileSync('docs/benchmarks.md', 'utf8')
+  const pages = readFileSync('README.md', 'utf8') + readFileSync('docs/reference/benchmarks.md', 'utf8')
   for (const name of Object.keys(sectionsOf({})))
     t.ok(replaceSection(pages, name, 'new').includes(`<!-- ${name} -->\n\nnew\n\n<!-- /${name} -->`), name)
 })

@@ -1,4 +1,4 @@
-/** Writes the results of a comparison with Kafka into docs/benchmarks.md and README.md, between their markers. */
+/** Writes the results of a comparison with Kafka into docs/reference/benchmarks.md and README.md, between their markers. */
 import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { version } from '../../lib/common/version.ts'
@@ -73,7 +73,7 @@ export function replaceSection(page: string, name: string, text: string): string
 
 export function publish(comparisons: Readonly<Record<string, Comparison>>): void {
   for (const [name, text] of Object.entries(sectionsOf(comparisons))) {
-    const path = name === 'headlines' ? 'README.md' : 'docs/benchmarks.md'
+    const path = name === 'headlines' ? 'README.md' : 'docs/reference/benchmarks.md'
     writeFileSync(path, replaceSection(readFileSync(path, 'utf8'), name, text))
   }
   execFileSync(process.execPath, ['dist-test/bench/chart.test.js'], { env: { ...process.env, UPDATE: '1' } })

@@ -1,4 +1,4 @@
-/** Runs the example in README.md and the recipes in docs/client.md against a cluster. */
+/** Runs the example in README.md and the recipes in docs/develop/node-client.md against a cluster. */
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import t from 'tap'
@@ -8,8 +8,8 @@ import { checkExamples } from '../support/examples.ts'
 import { pageSection } from '../support/pages.ts'
 import { until } from '../support/waiting.ts'
 
-t.test('the recipes in docs/client.md print the documented output', async (t) => {
-  const page = await readFile('docs/client.md', 'utf8')
+t.test('the recipes in docs/develop/node-client.md print the documented output', async (t) => {
+  const page = await readFile('docs/develop/node-client.md', 'utf8')
   const cluster = await createCluster()
   t.teardown(() => cluster.stop())
   const recipes = [...(page.split('\n## Recipes\n')[1] ?? '').matchAll(/### (.*)\n[^]*?```ts\n([^]*?)```/g)].map(

@@ -1,4 +1,4 @@
-/** Generates docs/client-reference.md from the comments of the public client. */
+/** Generates docs/reference/client-api.md from the comments of the public client. */
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import ts from 'typescript'
@@ -9,7 +9,7 @@ const introduction = `# Client reference
 
 This page describes the exports of the \`samsa\` module, and is generated from the doc comments in the source.
 Types are shown without \`readonly\`.
-See [Node.js client](client.md) for examples.
+See [Node.js client](../develop/node-client.md) for examples.
 `
 
 type Named = ts.ClassDeclaration | ts.InterfaceDeclaration | ts.TypeAliasDeclaration | ts.FunctionDeclaration

@@ -1,9 +1,9 @@
-/** Checks that docs/client-reference.md matches the doc comments. `UPDATE=1` regenerates it. */
+/** Checks that docs/reference/client-api.md matches the doc comments. `UPDATE=1` regenerates it. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import t from 'tap'
 import { referencePage } from './reference-page.ts'
 
-const path = 'docs/client-reference.md'
+const path = 'docs/reference/client-api.md'
 
 t.test('the client reference is up to date', (t) => {
   const page = referencePage()

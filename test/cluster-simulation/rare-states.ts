@@ -15,7 +15,7 @@ export const restoreStates = {
   'a log of a lost topic is kept': 'keeping quarantined logs',
 } as const
 
-/** The limits of a restore without `samsa quorum recover`, as docs/recovery.md lists them. */
+/** The limits of a restore without `samsa quorum recover`, as docs/operate/recovery.md lists them. */
 export const restoreLimits = {
   'limit: records above a saved high watermark are truncated': 'limit: truncated',
   'limit: groups or transactions need a recovery': 'limit: needs repair',

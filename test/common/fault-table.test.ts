@@ -16,7 +16,7 @@ t.test('the command line, its manual and the public type of test clusters have t
   const commands = makeProgram()
     .commands.find((command) => command.name() === 'chaos')
     .commands.map((command) => command.name())
-  const manual = readFileSync('docs/chaos.md', 'utf8')
+  const manual = readFileSync('docs/test/cluster-faults.md', 'utf8')
   t.strictSame(
     faultsIn('command').filter((kind) => !commands.includes(kind) || !manual.includes(kind)),
     [],

@@ -1,4 +1,4 @@
-/** Generates docs/configuration.md from the config tables. */
+/** Generates docs/reference/configuration.md from the config tables. */
 import { brokerConfigs, isBrokerConfig } from '../../lib/config/broker-configs.ts'
 import { controllerOnlyConfigs } from '../../lib/config/controller-configs.ts'
 import { groupConfigs } from '../../lib/config/group-configs.ts'
@@ -23,7 +23,7 @@ You can set them in four ways:
 | source | example |
 |---|---|
 | a properties or YAML file | \`samsa node start --config server.properties\` |
-| [environment variables](containers.md#environment-variables), which override the file | \`KAFKA_NUM_PARTITIONS=6 samsa node start --kafka-env\` |
+| [environment variables](../operate/containers.md#environment-variables), which override the file | \`KAFKA_NUM_PARTITIONS=6 samsa node start --kafka-env\` |
 | the command line, which overrides both | \`samsa node start --set num.partitions=6\`, \`samsa up --set num.partitions=6\` |
 | dynamic configs of a running cluster | \`samsa config set topic orders retention.ms=86400000\`; the other targets are \`group ID\`, \`broker ID\` and \`cluster\` |
 

@@ -1,6 +1,6 @@
 /**
  * The config tables: valid defaults, existing synonyms, and the topic configs of Kafka 4. Also checks
- * docs/configuration.md.
+ * docs/reference/configuration.md.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import t from 'tap'
@@ -166,8 +166,8 @@ t.test('a misspelled name gets a suggestion, and an unrelated name does not', (t
   t.end()
 })
 
-t.test('docs/configuration.md is up to date (UPDATE=1 writes it)', (t) => {
-  if (process.env['UPDATE'] === '1') writeFileSync('docs/configuration.md', configurationPage())
-  t.equal(readFileSync('docs/configuration.md', 'utf8'), configurationPage())
+t.test('docs/reference/configuration.md is up to date (UPDATE=1 writes it)', (t) => {
+  if (process.env['UPDATE'] === '1') writeFileSync('docs/reference/configuration.md', configurationPage())
+  t.equal(readFileSync('docs/reference/configuration.md', 'utf8'), configurationPage())
   t.end()
 })

@@ -1,11 +1,11 @@
-/** Evaluates the alert rules of docs/monitoring.md with Prometheus's promtool. */
+/** Evaluates the alert rules of docs/operate/monitoring.md with Prometheus's promtool. */
 import { spawnSync } from 'node:child_process'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { runChild } from '../support/children.ts'
 import { pageSection } from '../support/pages.ts'
 
-const rules = /```yaml\n([^]*?)```/.exec(pageSection('docs/monitoring.md', '## Alerts'))?.[1] ?? ''
+const rules = /```yaml\n([^]*?)```/.exec(pageSection('docs/operate/monitoring.md', '## Alerts'))?.[1] ?? ''
 
 export const alertNames = [...rules.matchAll(/alert: (\w+)/g)].map(([, name]) => name)
 export const metricNames = [...new Set(rules.match(/\b(?:kafka|samsa)_\w+/g))]

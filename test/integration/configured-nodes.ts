@@ -15,7 +15,7 @@ export const listedVoters = (nodes) => ({
 })
 
 /**
- * Creates nodes that run from config files, as in docs/clusters.md. `settingsOf` adds the settings for quorum
+ * Creates nodes that run from config files, as in docs/operate/clusters.md. `settingsOf` adds the settings for quorum
  * discovery.
  */
 export async function createNodes(t, roles, settingsOf) {

@@ -133,14 +133,14 @@ t.test('the package works after npm install', async (t) => {
   t.equal(ending.code, 0, 'a node starts and stops')
 
   await symlink(resolve('node_modules/kafkajs'), join(elsewhere, 'node_modules/kafkajs'))
-  const page = pageSection('docs/testing-your-app.md', '## In-process clusters')
+  const page = pageSection('docs/test/temporary-clusters.md', '## In-process clusters')
   await writeFile(join(elsewhere, 'orders.test.mjs'), /```js\n([^]*?)```/.exec(page)?.[1] ?? '')
-  const recipe = pageSection('docs/client-faults.md', '## What does my service do when Kafka is slow?')
+  const recipe = pageSection('docs/test/timeouts-and-retries.md', '## What does my service do when Kafka is slow?')
   await writeFile(join(elsewhere, 'slow.test.mjs'), /```js\n([^]*?)```/.exec(recipe)?.[1] ?? 'no example')
   const suite = await runChild(process.execPath, ['--test'], { cwd: elsewhere, env })
   t.equal(suite.code, 0, `the examples in the documentation pass\n${suite.stdout}`)
 
-  const words = /```ts\n([^]*?)```/.exec(pageSection('docs/streams.md', '## Test a program'))?.[1] ?? ''
+  const words = /```ts\n([^]*?)```/.exec(pageSection('docs/develop/streams.md', '## Test a program'))?.[1] ?? ''
   await writeFile(join(elsewhere, 'words.mts'), words)
   await writeFile(join(elsewhere, 'words.mjs'), (await transform(words, { loader: 'ts' })).code)
   const counted = await runChild(process.execPath, ['words.mjs'], { cwd: elsewhere, env })

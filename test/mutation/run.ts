@@ -1,6 +1,6 @@
 /**
  * `npm run test:mutation`: measures which share of a random sample of mutants the tests detect. Every run of a test is
- * saved, so the same command resumes an interrupted sample. docs/testing.md describes the options.
+ * saved, so the same command resumes an interrupted sample. docs/internals/test-suite.md describes the options.
  */
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -17,7 +17,7 @@ const limitMs = 1_200_000
 t.setTimeout(limitMs)
 
 const example = (heading: string): string =>
-  /^```\w+\n([^]*?)^```/m.exec(pageSection('docs/testing-examples.md', heading))?.[1] ?? ''
+  /^```\w+\n([^]*?)^```/m.exec(pageSection('docs/test/fixtures-by-language.md', heading))?.[1] ?? ''
 const missing = (name: string) => findProgram(name) === undefined && `there is no ${name}`
 
 if (process.platform !== 'linux') t.plan(0, 'the release workflow tests the executable on other systems')
@@ -90,7 +90,7 @@ async function commands(t: Test, { user }: Context): Promise<void> {
     'for codec in gzip snappy lz4 zstd; do yes to be | head -50 | samsa produce lines --codec $codec; done',
   )
 
-  const page = pageSection('docs/streams.md', '## Run a program')
+  const page = pageSection('docs/develop/streams.md', '## Run a program')
   user.write('words.mjs', /(?<=^\$ cat word-count\.js\n)[^$]*/m.exec(page)?.[0] ?? '')
   const stream = await user.start('exec samsa stream run words.mjs --processes 2')
   const hasCounted = async () => /^200$/m.test(await user.run('samsa consume word-counts --exit-at-end'))

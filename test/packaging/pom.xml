@@ -1,4 +1,4 @@
-<!-- The project for the Java examples in docs/testing-examples.md. -->
+<!-- The project for the Java examples in docs/test/fixtures-by-language.md. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>example</groupId>

@@ -10,7 +10,7 @@ export const readmeRun: PageRun = {
   omitted: {
     'npm test': 'it runs this test',
     'npm pack': packed,
-    'npm install --save-dev PATH/samsa-0.6.0.tgz': packed,
+    'npm install --save-dev PATH/samsa-0.7.0.tgz': packed,
     'echo hello | kcat -P -b 127.0.0.1:9092 -t greetings': kcat,
     'kcat -b 127.0.0.1:9092 -X auto.offset.reset=earliest -e -G friends greetings': kcat,
     'samsa up --secure --host ADDRESS': 'test/tools/cli/up/secure.long.test.ts',

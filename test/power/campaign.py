@@ -1,4 +1,4 @@
-"""Runs a workload, cuts the power or fails the disk, and checks the documented promises. See docs/testing.md."""
+"""Runs a workload, cuts the power or fails the disk, and checks the documented promises. See docs/internals/test-suite.md."""
 import argparse
 import collections
 import json

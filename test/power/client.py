@@ -299,7 +299,7 @@ def check(servers, path, until, is_strict, patience=40):
     visible = count('tx')
     partial = [key for key, n in visible.items() if n != 3]
     uncommitted = {key for key in visible if not key.startswith('after')} - names('committing')
-    # Unflushed logs on different brokers lose different tails (docs/durability.md), so these are then only counted.
+    # Unflushed logs on different brokers lose different tails (docs/operate/durability.md), so these are then only counted.
     if is_strict or len(cluster.brokers) <= 3:
         report('partial transactions', partial)
         report('visible transactions that never committed', uncommitted)

@@ -1,4 +1,4 @@
-"""Machines with real file systems that can lose power. See docs/testing.md."""
+"""Machines with real file systems that can lose power. See docs/internals/test-suite.md."""
 import collections
 import ctypes
 import fcntl

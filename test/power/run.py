@@ -1,4 +1,4 @@
-"""Runs the controls and the power loss tests, each in its own namespaces. See docs/testing.md."""
+"""Runs the controls and the power loss tests, each in its own namespaces. See docs/internals/test-suite.md."""
 import importlib.util
 import os
 import shutil

@@ -1,4 +1,4 @@
-/** Generates docs/protocol-support.md from the schemas and the list of missing APIs here. */
+/** Generates docs/reference/protocol-support.md from the schemas and the list of missing APIs here. */
 import { advertised, apis, ownApis } from '../../lib/protocol/apis.ts'
 import type { ApiSchema, VersionRange } from '../../lib/protocol/schema.ts'
 
@@ -93,11 +93,11 @@ const purposes: Readonly<Record<number, string>> = {
   10009: 'Describes the store format and the progress of a migration (`samsa status`).',
   10010: 'Returns recent traffic and cluster events, for the charts of the web UI.',
   10011: 'Returns the verdicts of a broker about itself and its peers (`samsa status`).',
-  10017: 'Lists the [forked nodes](recovery.md#forked-nodes), which cannot join the cluster (`samsa status`).',
+  10017: 'Lists the [forked nodes](../operate/recovery.md#forked-nodes), which cannot join the cluster (`samsa status`).',
   10018: 'Deletes quarantined logs (`samsa storage quarantine remove`).',
-  10020: 'Carries a request of the [schema registry](schema-registry.md) to the broker that serves it.',
+  10020: 'Carries a request of the [schema registry](../develop/schema-registry.md) to the broker that serves it.',
   10030: 'Observes and holds the requests of other clients (`samsa chaos app`). Needs `chaos.enabled=true`.',
-  10040: 'Performs one step of choosing a consistent set of offsets for a [backup](backup.md).',
+  10040: 'Performs one step of choosing a consistent set of offsets for a [backup](../operate/backup.md).',
   10041: 'Reads the committed records below the offsets that BackupCut has chosen.',
   10042: 'Returns the topics, configs, users, ACLs and quotas for a backup.',
   10043: 'Appends batches at their original offsets to a topic that is being restored.',

@@ -89,10 +89,10 @@ void test('the number of messages that wait for a stalled disk is bounded', (t) 
   t.end()
 })
 
-void test('docs/raft.md lists all role transitions, and every role has at least one', (t) => {
-  const page = readFileSync('docs/raft.md', 'utf8')
+void test('docs/internals/raft.md lists all role transitions, and every role has at least one', (t) => {
+  const page = readFileSync('docs/internals/raft.md', 'utf8')
   for (const [from, to] of Object.entries(transitions))
-    t.ok(page.includes(`| ${from} | ${to.join(', ')} |`), `docs/raft.md has the transitions of ${from}`)
+    t.ok(page.includes(`| ${from} | ${to.join(', ')} |`), `docs/internals/raft.md has the transitions of ${from}`)
   const kinds = Object.keys(transitions)
   for (const kind of kinds)
     t.ok(

@@ -125,7 +125,7 @@ t.test('the results in README.md appear in the benchmarks', (t) => {
         .join()
         .match(/[\d.]+/g) ?? [],
   )
-  const benchmarks = (readFileSync('docs/benchmarks.md', 'utf8').match(/\d+(?:\.\d+)?/g) ?? []).map(Number)
+  const benchmarks = (readFileSync('docs/reference/benchmarks.md', 'utf8').match(/\d+(?:\.\d+)?/g) ?? []).map(Number)
   const isMeasured = (figure: string): boolean =>
     benchmarks.some((measured) => measured.toFixed(figure.split('.')[1]?.length ?? 0) === figure)
   t.ok(figures.length >= 10, 'the table is found')

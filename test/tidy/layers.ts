@@ -1,6 +1,6 @@
 /**
  * The project's structural rules as data: allowed imports between folders, where each package may be used, and which
- * folders are pure. docs/architecture.md explains the reasons.
+ * folders are pure. docs/internals/architecture.md explains the reasons.
  */
 
 /** Files for tools that start a node in their own process. Otherwise, tools access a node only through the client. */

@@ -43,7 +43,7 @@ export const layers: Rule = (files) =>
     const allowed = mayImport[from]
     if (allowed === undefined)
       return [
-        `${file.path}: folder ${from} is not in the layer table; add it to test/tidy/layers.ts and docs/architecture.md`,
+        `${file.path}: folder ${from} is not in the layer table; add it to test/tidy/layers.ts and docs/internals/architecture.md`,
       ]
     return file.imports.flatMap((one) => {
       if (one.target === undefined) return []

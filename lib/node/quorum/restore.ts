@@ -50,7 +50,7 @@ export async function restoreReplica(
   if (saved.recovering && voters.length === 1 && voters[0]?.id === self.id) {
     throw new StorageError(
       'corrupt',
-      'the metadata log has lost entries, and this node is the only voter. "samsa quorum recover" continues with the intact entries, or with the metadata of another node; see docs/recovery.md.',
+      'the metadata log has lost entries, and this node is the only voter. "samsa quorum recover" continues with the intact entries, or with the metadata of another node; see docs/operate/recovery.md.',
     )
   }
   const voterSet = image.voters.voters.length > 0 ? image.voters : { offset: -1, voters: bootstrapVoters }

@@ -90,7 +90,7 @@ export function reportMissingUsers(config: BrokerConfig, { security }: MetadataI
   if (closed.length > 0)
     logger.warn(
       { listeners: closed.map(({ name }) => name) },
-      'no client can authenticate, because the cluster has no users: see docs/security.md for how to create the first one',
+      'no client can authenticate, because the cluster has no users: see docs/operate/security.md for how to create the first one',
     )
 }
 

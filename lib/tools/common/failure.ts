@@ -187,7 +187,7 @@ export function failureOfLines(exitCode: number, error: unknown, more: FailureNo
   return new Failure(exitCode, message, { cause: error, ...more, advice })
 }
 
-const configAdvice = 'Use --command-config to configure TLS and authentication; see docs/security.md.'
+const configAdvice = 'Use --command-config to configure TLS and authentication; see docs/operate/security.md.'
 
 function clientFailure(error: ClientError): Failure {
   const wasReachable = error.kind === 'corrupt' || error.kind === 'unsupported' || error.kind === 'stopped'
@@ -238,7 +238,7 @@ const explanations: Partial<Record<ErrorName, Explanation>> = {
   SECURITY_DISABLED: {
     exitCode: exit.conflict,
     message: () => 'ACLs are disabled on this cluster, so all requests are allowed.',
-    advice: 'To enable ACLs, set authorizer.class.name on every node; see docs/security.md.',
+    advice: 'To enable ACLs, set authorizer.class.name on every node; see docs/operate/security.md.',
   },
   REQUEST_TIMED_OUT: {
     exitCode: exit.unreachable,

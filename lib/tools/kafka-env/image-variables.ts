@@ -26,7 +26,7 @@ const runsCommand = (advice: string): ImageVariable => ({
   reason: `Samsa does not run shell commands; ${advice}`,
 })
 const idCommand = runsCommand('set KAFKA_NODE_ID, or use --node-id-from-hostname')
-const createUsers: ImageVariable = { kind: 'unknown', hint: '; see docs/security.md for how to create users' }
+const createUsers: ImageVariable = { kind: 'unknown', hint: '; see docs/operate/security.md for how to create users' }
 
 /** The variables whose meaning does not follow from their name. */
 const special: Readonly<Record<string, ImageVariable>> = {

@@ -16,7 +16,7 @@ interface Start {
 const exitTimeoutMs = 1000
 /** LevelDB maps its tables into memory, where a read error is a signal that the node cannot report itself. */
 const badSectorAdvice =
-  'The disk probably cannot read the index of the node. Check the disk, and see "Replace a disk or a machine" in docs/clusters.md.'
+  'The disk probably cannot read the index of the node. Check the disk, and see "Replace a disk or a machine" in docs/operate/clusters.md.'
 
 /** The latest start of each node. */
 const starts = new Map<string, Start>()

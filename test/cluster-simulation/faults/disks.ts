@@ -16,7 +16,7 @@ export function slowDisk(machine: Machine, delayMs: Millis): () => void {
   return () => void (machine.disk.delayMs = Math.min(usual, machine.disk.delayMs))
 }
 
-/** Starts the node with an empty disk, as docs/troubleshooting.md recommends for a corrupt store. */
+/** Starts the node with an empty disk, as docs/operate/troubleshooting.md recommends for a corrupt store. */
 export function repair(node: SimulatedNode, { cluster }: Scene): void {
   cluster.replaceDisk(node)
   node.hasInitialVoters = false

@@ -64,7 +64,7 @@ export const operatorFaults = {
     })
     return () => {
       // Only a voter that knows of a later run can detect the backup. If another voter does not, it can form a majority
-      // with the restored one and lose metadata changes, which is a limit that docs/recovery.md describes.
+      // with the restored one and lose metadata changes, which is a limit that docs/operate/recovery.md describes.
       const isKnown = othersOf(node, scene).every(
         (other) => !other.isController || scene.internals.isWitness(other, node),
       )

@@ -23,7 +23,7 @@ export class Metadata implements Invariants {
     const { id } = this.#internals.node
     const first = this.#images.get(image.endOffset)
     // A voter restored from a disk snapshot can form a quorum with a lagging voter and replace entries
-    // (docs/recovery.md).
+    // (docs/operate/recovery.md).
     const isReplaced = first?.image.epoch !== image.epoch && this.#internals.hasSnapshotDisk
     if (first === undefined || isReplaced) {
       this.#images.set(image.endOffset, { id, image })

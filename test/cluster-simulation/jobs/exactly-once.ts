@@ -97,7 +97,7 @@ class Application {
     currentWorld().events.after(delayMs, run, this.#supervisor)
   }
 
-  /** Runs the exactly-once recipe of docs/client.md. */
+  /** Runs the exactly-once recipe of docs/develop/node-client.md. */
   async #copy(name: string): Promise<void> {
     const { bootstrapServers, trace } = this.#deps
     const timeouts = { connectTimeoutMs: 1000, requestTimeoutMs: 2000, retryBackoffMs: 250, retryBackoffMaxMs: 2000 }

@@ -1,4 +1,4 @@
-/** An operator who does only what the nodes and docs/recovery.md advise. */
+/** An operator who does only what the nodes and docs/operate/recovery.md advise. */
 import { epochIdOf } from '../../../lib/common/epoch-ids.ts'
 import type { Millis } from '../../../lib/common/ids.ts'
 import { planRecovery } from '../../../lib/node/start/disk/quorum-recovery.ts'

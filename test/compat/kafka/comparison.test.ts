@@ -9,8 +9,8 @@ const differences = (samsa: object, kafka: object) => {
   return compare(transcript(samsa), transcript(kafka))
 }
 
-t.test('each accepted difference cites a row of docs/kafka-differences.md', async (t) => {
-  const page = readFileSync('docs/kafka-differences.md', 'utf8')
+t.test('each accepted difference cites a row of docs/reference/kafka-differences.md', async (t) => {
+  const page = readFileSync('docs/reference/kafka-differences.md', 'utf8')
   t.strictSame(
     explanations.filter(({ row }) => !page.includes(`\n| ${row} |`)),
     [],

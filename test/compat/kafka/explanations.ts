@@ -1,8 +1,8 @@
-/** The accepted differences from Kafka. Each one cites the row of docs/kafka-differences.md that explains it. */
+/** The accepted differences from Kafka. Each one cites the row of docs/reference/kafka-differences.md that explains it. */
 import type { Difference } from './comparison.ts'
 
 export interface Explanation {
-  /** The first cell of a table row in docs/kafka-differences.md. */
+  /** The first cell of a table row in docs/reference/kafka-differences.md. */
   readonly row: string
   readonly step: RegExp
   readonly field: RegExp

@@ -1,6 +1,6 @@
 /**
  * `npm run test:kafka`: runs the same protocol scenarios against one node of Samsa and one of Apache Kafka, and fails
- * on any difference between their responses that docs/kafka-differences.md does not explain.
+ * on any difference between their responses that docs/reference/kafka-differences.md does not explain.
  */
 import { loadCodecs } from '../../../lib/protocol/records/codecs.ts'
 import * as api from '../../../lib/protocol/schemas/index.ts'

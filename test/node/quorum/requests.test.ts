@@ -101,7 +101,7 @@ t.test('a response waits for the local replay, but only briefly for heartbeats a
   )
 })
 
-// docs/production.md states the limits of 1,000 pending requests and 1,000 cached outcomes.
+// docs/operate/production.md states the limits of 1,000 pending requests and 1,000 cached outcomes.
 t.test('requests are rejected while 1000 others are pending, and after a shutdown', async (t) => {
   const { quorum } = nodeWith({ leader: self })
   const send = async (length) => {
@@ -142,7 +142,7 @@ t.test('the status uses the role names of Kafka, and shows that the disk is unve
 
 t.test('a node cannot remove a live voter with its own id, and an outdated controller decides nothing', async (t) => {
   const twin = voterOf(2, 9)
-  // A voter counts as live for two seconds (docs/raft.md), which are 100 ticks of the fake replica.
+  // A voter counts as live for two seconds (docs/internals/raft.md), which are 100 ticks of the fake replica.
   const choices = { sender: [second, third, twin], silentTicks: [undefined, 99, 100], committedEnd: [5, 6] }
   await checkCombinations(t, choices, async ({ sender, silentTicks, committedEnd }) => {
     const replicas = [{ key: third, silentTicks: 0 }, ...(silentTicks ? [{ key: second, silentTicks }] : [])]

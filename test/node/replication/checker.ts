@@ -1,4 +1,4 @@
-/** Checks the invariants between replicas. Their names match docs/testing.md. */
+/** Checks the invariants between replicas. Their names match docs/internals/test-suite.md. */
 import { assert } from '../../../lib/common/assert.ts'
 import { maximalIsr } from '../../../lib/node/replication/isr.ts'
 import type { Assignment, Effect } from '../../../lib/node/replication/state.ts'

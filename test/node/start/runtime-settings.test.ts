@@ -32,5 +32,5 @@ t.test('the systemd unit has the settings that a running process cannot change',
   const line = `Environment=${Object.entries(settings)
     .map((entry) => entry.join('='))
     .join(' ')}`
-  t.ok(readFileSync('docs/production.md', 'utf8').split(/\r?\n/).includes(line), line)
+  t.ok(readFileSync('docs/operate/production.md', 'utf8').split(/\r?\n/).includes(line), line)
 })

@@ -32,7 +32,7 @@ t.test('a change selects the quick tier and the long tests that it can affect', 
     [[], []],
     [['lib/tools/mirror/cutover.ts'], [mirror, importer]],
     [
-      [`test/${raft}.test.ts`, 'docs/tutorial.md'],
+      [`test/${raft}.test.ts`, 'docs/start/tutorial.md'],
       [raft, pages],
     ],
     [['lib/tools/mirror/cutover.ts', 'lib/tools/mirror-two/new.ts'], long],

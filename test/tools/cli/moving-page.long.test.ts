@@ -1,4 +1,4 @@
-/** Runs the examples in docs/moving.md, and compares their output with the page, ignoring sizes and times. */
+/** Runs the examples in docs/operate/migration.md, and compares their output with the page, ignoring sizes and times. */
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
@@ -11,7 +11,7 @@ import { promptedSteps } from '../../support/pages.ts'
 const plain = (output: string): string =>
   output.replaceAll(/[\d.]+ [kM]?B\b/g, 'SIZE').replaceAll(/[\d.]+ m?s\b/g, 'TIME')
 
-t.test('the examples in docs/moving.md print the documented output', async (t) => {
+t.test('the examples in docs/operate/migration.md print the documented output', async (t) => {
   const topics = { orders: { partitions: 2 }, payments: {} }
   const [kafka, local] = await Promise.all([createCluster({ topics }), createCluster()])
   const folder = await temporaryFolder()
@@ -39,7 +39,7 @@ t.test('the examples in docs/moving.md print the documented output', async (t) =
     SAMSA_BOOTSTRAP: local.bootstrap,
     XDG_CONFIG_HOME: folder,
   }
-  const page = await readFile('docs/moving.md', 'utf8')
+  const page = await readFile('docs/operate/migration.md', 'utf8')
   const steps = promptedSteps(page)
   t.equal(steps.length, 14, 'all examples are found')
   for (const { command, expected, file } of steps) {

@@ -18,7 +18,7 @@ const firstProgram = (path: string, heading: string): string =>
   /^```js\n([^]*?)^```/m.exec(pageSection(path, heading))?.[1] ?? ''
 
 const pages: Readonly<Record<string, PageRun>> = {
-  'docs/tutorial.md': {
+  'docs/start/tutorial.md': {
     omitted: { 'samsa chaos run': aMinute },
     instead: {
       'samsa up': 'samsa up --set log.cleaner.backoff.ms=500',
@@ -29,17 +29,17 @@ const pages: Readonly<Record<string, PageRun>> = {
       'sleep 20; samsa storage dump prices/0': 'samsa storage dump prices/0',
     },
   },
-  'docs/backup.md': {},
+  'docs/operate/backup.md': {},
   // A new cluster is already finalized; test/integration/finalize-upgrade.long.test.ts starts from data of 0.3.0.
-  'docs/upgrading.md': {
+  'docs/operate/upgrading.md': {
     before: ['samsa up', 'samsa topic create orders'],
     instead: { 'samsa cluster safe-to-stop ID --wait': 'samsa cluster safe-to-stop 2 --wait' },
   },
-  'docs/testing-your-app.md': {
+  'docs/test/temporary-clusters.md': {
     files: {
       'package.json': '{ "scripts": { "test": "samsa topic list" } }',
       'kill.mjs': `import { execFileSync } from 'node:child_process'
-${firstProgram('docs/testing-your-app.md', '## Inject faults')}`,
+${firstProgram('docs/test/temporary-clusters.md', '## Inject faults')}`,
       'topics.yaml': 'topics: { orders: { partitions: 1 } }',
       'orders.jsonl': 'coffee\n',
     },
@@ -53,11 +53,11 @@ ${firstProgram('docs/testing-your-app.md', '## Inject faults')}`,
       'samsa up --from shop': 'samsa down --wipe; samsa up --from shop',
     },
     omitted: {
-      'npm install --save-dev PATH/samsa-0.6.0.tgz': packed,
+      'npm install --save-dev PATH/samsa-0.7.0.tgz': packed,
     },
   },
-  'docs/testing-examples.md': {
-    files: { 'orders.test.mjs': firstProgram('docs/testing-examples.md', '## Node.js') },
+  'docs/test/fixtures-by-language.md': {
+    files: { 'orders.test.mjs': firstProgram('docs/test/fixtures-by-language.md', '## Node.js') },
     omitted: {
       'npx samsa exec -- vitest run': otherTools,
       'npx samsa exec -- pytest': otherTools,
@@ -66,7 +66,7 @@ ${firstProgram('docs/testing-your-app.md', '## Inject faults')}`,
       'npx samsa exec -- cargo test': otherTools,
     },
   },
-  'docs/clusters.md': {
+  'docs/operate/clusters.md': {
     instead: {
       'samsa up --dir other --port 9192': 'samsa up --dir other --port 0 --nodes 1',
       'samsa up --nodes 5': 'samsa up --nodes 3',
@@ -94,7 +94,7 @@ ${firstProgram('docs/testing-your-app.md', '## Inject faults')}`,
       'samsa node start --data DIR': 'runs until it is stopped; test/tools/cli/up/background.long.test.ts',
     },
   },
-  'docs/groups.md': {
+  'docs/develop/consumer-groups.md': {
     before: ['samsa up --nodes 1', 'samsa topic create T', 'seq 9 | samsa produce T', 'samsa consume T --group G -n 5'],
     instead: {
       'samsa group lag [--watch]': 'samsa group lag',
@@ -106,8 +106,8 @@ ${firstProgram('docs/testing-your-app.md', '## Inject faults')}`,
       'samsa transaction abort ID': 'there is no transaction; test/tools/cli/transaction/transaction.long.test.ts',
     },
   },
-  'docs/share-groups.md': {
-    files: { 'worker.mjs': firstProgram('docs/share-groups.md', '## Run a worker and redrive its dead letters') },
+  'docs/develop/share-groups.md': {
+    files: { 'worker.mjs': firstProgram('docs/develop/share-groups.md', '## Run a worker and redrive its dead letters') },
     instead: {
       'node worker.mjs': `KAFKA_BROKERS=${addresses} node worker.mjs`,
       'node worker.mjs fixed': `KAFKA_BROKERS=${addresses} node worker.mjs fixed`,
@@ -115,18 +115,18 @@ ${firstProgram('docs/testing-your-app.md', '## Inject faults')}`,
       'samsa explain group': 'samsa explain group workers',
     },
   },
-  'docs/topics-file.md': {
+  'docs/start/topics.md': {
     before: ['samsa up', 'samsa topic create orders --partitions 6 --replication-factor 2', 'samsa topic create test'],
     instead: {
       'samsa topic apply': 'samsa topic apply --help',
       'samsa up --topics FILE': 'samsa up --topics topics.yaml',
     },
   },
-  'docs/explain.md': {
+  'docs/operate/explain.md': {
     before: ['samsa up'],
     omitted: { 'samsa explain group billing': 'needs a stuck group; test/client/explain' },
   },
-  'docs/chaos.md': {
+  'docs/test/cluster-faults.md': {
     before: ['samsa up'],
     instead: {
       'samsa chaos run --seconds 300 --seed 7': 'samsa chaos run --seconds 3 --seed 7 --rate 100',
@@ -141,8 +141,8 @@ ${firstProgram('docs/testing-your-app.md', '## Inject faults')}`,
       'samsa chaos at after-produce:drop --topic invoices': 'needs a running application; test/tools/chaos',
     },
   },
-  'docs/client-faults.md': { before: ['samsa up --nodes 1', 'samsa topic create orders'] },
-  'docs/command-line.md': {
+  'docs/test/timeouts-and-retries.md': { before: ['samsa up --nodes 1', 'samsa topic create orders'] },
+  'docs/reference/command-conventions.md': {
     before: ['samsa up --nodes 1', 'samsa topic create test-1'],
     instead: {
       'samsa profile create prod -b HOST:PORT --command-config FILE':
@@ -151,7 +151,7 @@ ${firstProgram('docs/testing-your-app.md', '## Inject faults')}`,
       'samsa produce --json': 'samsa produce orders --json < record.json',
       'samsa consume --json': 'samsa consume orders --json --exit-at-end',
     },
-    files: { 'record.json': pageSection('docs/command-line.md', '## JSON records').match(/^\{.*\}$/m)?.[0] ?? '' },
+    files: { 'record.json': pageSection('docs/reference/command-conventions.md', '## JSON records').match(/^\{.*\}$/m)?.[0] ?? '' },
     omitted: {
       'samsa down --wipe': 'every page ends with it',
       'samsa up --secure': 'test/tools/cli/up/secure.long.test.ts',

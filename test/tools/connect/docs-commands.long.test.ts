@@ -1,4 +1,4 @@
-/** Runs the commands in docs/connect.md and compares their output with the documented output. */
+/** Runs the commands in docs/develop/connectors.md and compares their output with the documented output. */
 import { appendFile, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
@@ -11,7 +11,7 @@ import { promptedSteps } from '../../support/pages.ts'
 import { until } from '../../support/waiting.ts'
 import { valuesOf } from './workers.ts'
 
-t.test('the commands in docs/connect.md print the documented output', async (t) => {
+t.test('the commands in docs/develop/connectors.md print the documented output', async (t) => {
   const [cluster, folder, port] = await Promise.all([createCluster(), temporaryFolder(), freePort()])
   const workers: Child[] = []
   t.teardown(async () => {
@@ -32,7 +32,7 @@ t.test('the commands in docs/connect.md print the documented output', async (t) 
   const url = `http://127.0.0.1:${port}`
   const own = { SAMSA_BOOTSTRAP: cluster.bootstrap, SAMSA_CONNECT: url, NO_COLOR: '1' }
   const env = { ...process.env, PATH: `${folder}:${process.env['PATH'] ?? ''}`, ...own }
-  const page = await readFile('docs/connect.md', 'utf8')
+  const page = await readFile('docs/develop/connectors.md', 'utf8')
   const steps = promptedSteps(page)
   t.ok(steps.length >= 8, 'all examples are found')
   for (const { command, expected, file } of steps) {

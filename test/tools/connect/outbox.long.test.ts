@@ -1,4 +1,4 @@
-/** Runs the example of docs/outbox.md, and then the commands that repair a copy. */
+/** Runs the example of docs/develop/outbox.md, and then the commands that repair a copy. */
 import { readFileSync } from 'node:fs'
 import t from 'tap'
 import { createCluster } from '../../../lib/tools/testing/index.ts'
@@ -21,7 +21,7 @@ t.test('an outbox pipeline', { skip: server === undefined && 'PostgreSQL is not 
   const env = { ...process.env, SAMSA_BOOTSTRAP: cluster.bootstrap, SAMSA_CONNECT: url, NO_COLOR: '1' }
   const samsa = (command: string) => runChild(process.execPath, [program, ...command.split(' ')], { env })
   const status = async (name = 'outbox') => JSON.stringify((await ask('GET', `/connectors/${name}/status`)).json)
-  const page = readFileSync('docs/outbox.md', 'utf8')
+  const page = readFileSync('docs/develop/outbox.md', 'utf8')
   const [tables, file, order] = Array.from(page.matchAll(/```(?:sql|json)\n([^`]*)/g), ([, text]) => text)
   const topic = 'outbox.event.order'
 

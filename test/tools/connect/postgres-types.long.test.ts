@@ -13,7 +13,7 @@ import { postgresVersion, startPostgres } from './databases.ts'
 import { creation, operations, setup, tableOf, types } from './postgres-types.ts'
 import { payload, SourceTask } from './source-tasks.ts'
 
-/** The types that differ from Debezium on purpose. docs/change-data-capture.md gives the reasons. */
+/** The types that differ from Debezium on purpose. docs/develop/change-data-capture.md gives the reasons. */
 const others: Readonly<Record<string, string>> = {
   'sent as text, which is exact': 'numeric numeric[] interval varbit(10) varbit hstore point',
   'omitted by Debezium':

@@ -1,4 +1,4 @@
-/** Runs configs from public documentation and from docs/connect.md in a worker, changing only their addresses. */
+/** Runs configs from public documentation and from docs/develop/connectors.md in a worker, changing only their addresses. */
 import { readFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -105,8 +105,8 @@ async function hasRows(url: string, sql: string, rows: readonly object[]): Promi
   })
 }
 
-const page = (await readFile('docs/connect.md', 'utf8')) + (await readFile('docs/change-data-capture.md', 'utf8'))
-/** The example configs in docs/connect.md, keyed by connector name. */
+const page = (await readFile('docs/develop/connectors.md', 'utf8')) + (await readFile('docs/develop/change-data-capture.md', 'utf8'))
+/** The example configs in docs/develop/connectors.md, keyed by connector name. */
 const examples = new Map(
   Array.from(page.matchAll(/^```json\n([^]*?)^```/gm), ([, text = '']) => JSON.parse(text) as PublishedConfig).map(
     (example) => [example.name, example],
@@ -114,9 +114,9 @@ const examples = new Map(
 )
 async function addExample(name: string): Promise<void> {
   const example = examples.get(name)
-  if (example === undefined) throw new Error(`docs/connect.md has no ${name}`)
+  if (example === undefined) throw new Error(`docs/develop/connectors.md has no ${name}`)
   examples.delete(name)
-  await add({ ...example, from: 'docs/connect.md' })
+  await add({ ...example, from: 'docs/develop/connectors.md' })
 }
 
 const withSchema = (fields: readonly object[], payload: object | null): string =>
@@ -187,7 +187,7 @@ t.test('runs published configs for the file, SQLite, HTTP and search sinks', asy
   )
 })
 
-t.test('runs the HTTP and search examples in docs/connect.md', async () => {
+t.test('runs the HTTP and search examples in docs/develop/connectors.md', async () => {
   await send('alerts', { value: '{"alert":1}' })
   await addExample('hook')
   await isReceived('/hook', '{"alert":1}')

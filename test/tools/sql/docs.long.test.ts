@@ -1,4 +1,4 @@
-/** Runs the examples of persistent queries in docs/sql.md. */
+/** Runs the examples of persistent queries in docs/develop/sql.md. */
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
@@ -12,7 +12,7 @@ import { pageSection, promptedSteps } from '../../support/pages.ts'
 import { until } from '../../support/waiting.ts'
 
 t.test('the test of a query prints the documented output', async (t) => {
-  const [, code = ''] = /```ts\n([^]*?)```/.exec(await readFile('docs/sql.md', 'utf8')) ?? []
+  const [, code = ''] = /```ts\n([^]*?)```/.exec(await readFile('docs/develop/sql.md', 'utf8')) ?? []
   await checkExamples(t, 'sql/examples', [{ title: 'sales', code }])
 })
 
@@ -38,7 +38,7 @@ t.test('revenue per minute and unpaid orders survive a killed node', async (t) =
       },
       600_000,
     )
-  const steps = promptedSteps(pageSection('docs/sql.md', '## Persistent queries'))
+  const steps = promptedSteps(pageSection('docs/develop/sql.md', '## Persistent queries'))
   t.equal(steps.length, 9, 'all commands are found')
   for (const { command, expected, file } of steps) {
     const [, input = '', words = ''] = /^(?:echo '(.*)' \| )?samsa (.*?)(?: &)?$/.exec(command) ?? []

@@ -1,5 +1,5 @@
 /**
- * Generates queries over the topics of generated-data.ts. Where docs/sql.md lists a difference of dialect, the text has
+ * Generates queries over the topics of generated-data.ts. Where docs/develop/sql.md lists a difference of dialect, the text has
  * both forms, as «Samsa¦DuckDB».
  */
 import type { Seeded } from '../../support/seed.ts'

@@ -277,8 +277,8 @@ t.test('integers beyond double precision are parsed as strings', (t) => {
   t.end()
 })
 
-t.test('the examples in docs/sql.md compile', (t) => {
-  const queries = [...readFileSync('docs/sql.md', 'utf8').matchAll(/^samsa sql "([^"]+)"/gm)]
+t.test('the examples in docs/develop/sql.md compile', (t) => {
+  const queries = [...readFileSync('docs/develop/sql.md', 'utf8').matchAll(/^samsa sql "([^"]+)"/gm)]
   t.ok(queries.length > 5)
   for (const [, query = ''] of queries) new QueryRun(parseQuery(query), now)
   t.end()

@@ -1,4 +1,4 @@
-/** Runs the commands in docs/streams.md and compares their output, apart from times, with the documented output. */
+/** Runs the commands in docs/develop/streams.md and compares their output, apart from times, with the documented output. */
 import { once } from 'node:events'
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { type AddressInfo, createServer } from 'node:net'
@@ -35,7 +35,7 @@ t.test('runs, inspects and resets a program from the command line', async (t) =>
   }
   const run = (command: string) => runChild('/bin/sh', ['-c', `(${command}) 2>&1`], { cwd: folder, env })
 
-  const page = (await readFile('docs/streams.md', 'utf8')).replaceAll(/^```ts\n[^]*?^```\n/gm, '')
+  const page = (await readFile('docs/develop/streams.md', 'utf8')).replaceAll(/^```ts\n[^]*?^```\n/gm, '')
   const steps = promptedSteps(page)
   t.equal(steps.length, 7, 'all examples are found')
   for (const { command, expected, file } of steps) {

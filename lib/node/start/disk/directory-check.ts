@@ -1,7 +1,7 @@
 /**
  * Verifies that a node runs on the data directory of its last run. A backup, a clone or an empty directory opens
  * without an error, so only the rest of the cluster can detect it. Peers report the runs of voters that they have seen,
- * and the metadata has the last registration of each broker. docs/recovery.md describes the effects.
+ * and the metadata has the last registration of each broker. docs/operate/recovery.md describes the effects.
  */
 import type { BrokerEpoch, NodeId, Offset, Uuid } from '../../../common/ids.ts'
 import type { Logger } from '../../../common/deps.ts'

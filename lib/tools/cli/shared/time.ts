@@ -1,4 +1,4 @@
-/** Times and durations on the command line. docs/command-line.md describes the formats. */
+/** Times and durations on the command line. docs/reference/command-conventions.md describes the formats. */
 import { parseTime } from '../../../common/time-text.ts'
 import { InvalidValue } from '../../common/values.ts'
 

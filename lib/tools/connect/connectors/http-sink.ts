@@ -60,7 +60,7 @@ const settings = {
 
 type Context = SinkContext<typeof settings>
 
-/** The HTTP sink connector. See docs/connect.md. */
+/** The HTTP sink connector. See docs/develop/connectors.md. */
 export const httpSink = defineSink({
   name: 'http-sink',
   classes: ['io.aiven.kafka.connect.http.HttpSinkConnector', 'io.confluent.connect.http.HttpSinkConnector'],

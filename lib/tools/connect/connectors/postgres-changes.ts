@@ -35,7 +35,7 @@ import { type CaptureTask, readSurvey, Surveyor } from './postgres/surveyor.ts'
 import { encodeRequest, requestApplier } from './postgres/user-requests.ts'
 import { classifyError, isDisconnected } from './sql/error-kinds.ts'
 
-/** The PostgreSQL change data capture connector. See docs/change-data-capture.md. */
+/** The PostgreSQL change data capture connector. See docs/develop/change-data-capture.md. */
 export const postgresChanges = defineSource({
   name: 'postgres-changes',
   classes: ['io.debezium.connector.postgresql.PostgresConnector'],

@@ -51,7 +51,7 @@ const settings = {
 
 type Context = SinkContext<typeof settings>
 
-/** The Elasticsearch and OpenSearch sink connector. See docs/connect.md. */
+/** The Elasticsearch and OpenSearch sink connector. See docs/develop/connectors.md. */
 export const searchSink = defineSink({
   name: 'search-sink',
   classes: [

@@ -24,7 +24,7 @@ import { parseTimeUnits, unitsOfColumn } from './sql/time-units.ts'
 /** The keys that are passed to the driver, which rejects the parameters that it does not implement. */
 const driverParameter = /^connection\.(?!(?:url|user|username|password|attempts|provider)$)(\w+)$/
 
-/** The SQL sink connector. See docs/connect.md. */
+/** The SQL sink connector. See docs/develop/connectors.md. */
 export const sqlSink = defineSink({
   name: 'sql-sink',
   classes: [

@@ -1,4 +1,4 @@
-/** Runs the recipes of docs/application-faults.md with PostgreSQL and an HTTP endpoint, each with one crash point. */
+/** Runs the recipes of docs/test/crash-your-application.md with PostgreSQL and an HTTP endpoint, each with one crash point. */
 import { once } from 'node:events'
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
@@ -42,7 +42,7 @@ async function run(recipe: string, service: 'correct' | 'buggy', only: string, e
   ]
   mkdirSync(cwd)
   writeFileSync(join(cwd, 'payments.csv'), 'id,account,cents\n1,acct-1,100\n2,acct-2,7\n')
-  const [, shown = ''] = /^```\n([^]*?)^```/m.exec(pageSection('docs/application-faults.md', `### ${recipe}`)) ?? []
+  const [, shown = ''] = /^```\n([^]*?)^```/m.exec(pageSection('docs/test/crash-your-application.md', `### ${recipe}`)) ?? []
   const small = `--nodes 1 --partitions 2 --rate 20 --start 90 --recovery 15 --seconds 4 --only ${only}`
   const command = edit(shown)
     .replace('8080', port)

@@ -408,7 +408,7 @@ t.test('every command has a description, examples and exit codes in its help', a
   const help = whole.helpInformation()
   const unlisted = names.filter((name) => !new RegExp(`^ {2}${name}\\b`, 'm').test(help))
   t.strictSame(unlisted, [], 'the help lists each command on its own line')
-  const page = pageSection('docs/command-line.md', '## Command overview')
+  const page = pageSection('docs/reference/command-conventions.md', '## Command overview')
   const described = [...page.matchAll(/^\| (`\w+`(?:, `\w+`)*) \|/gm)].flatMap(
     ([, row = '']) => row.match(/\w+/g) ?? [],
   )

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 
 export const resultsFile = 'test/tools/streams/kafka-streams/results.txt'
 
-/** The histories whose results differ, by the reason that docs/streams.md gives. */
+/** The histories whose results differ, by the reason that docs/develop/streams.md gives. */
 export const differences = {
   sessionBoundary: [
     44, 224, 275, 414, 464, 554, 745, 814, 845, 1104, 1145, 1384, 1404, 1475, 1494, 1544, 1615, 1704, 1744, 1864, 1945,

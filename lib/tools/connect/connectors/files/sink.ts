@@ -9,7 +9,7 @@ import { flushPath } from '../../../../platform/durable-files.ts'
 
 const firstBytes = 256 * 1024
 
-/** The file sink connector. See docs/connect.md. */
+/** The file sink connector. See docs/develop/connectors.md. */
 export const fileSink = defineSink({
   name: 'file-sink',
   classes: ['org.apache.kafka.connect.file.FileStreamSinkConnector'],

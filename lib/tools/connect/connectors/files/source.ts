@@ -28,7 +28,7 @@ const maxBytes = 64 * 1024 * 1024
 
 const noKey = { data: null }
 
-/** The file source connector. See docs/connect.md. */
+/** The file source connector. See docs/develop/connectors.md. */
 export const fileSource = defineSource({
   name: 'file-source',
   classes: ['org.apache.kafka.connect.file.FileStreamSourceConnector'],

@@ -2,7 +2,7 @@
 import { fixed, setting } from '../../types.ts'
 import { tlsFactories, tlsModes } from '../sql/tls.ts'
 
-/** The setting definitions. See docs/change-data-capture.md. */
+/** The setting definitions. See docs/develop/change-data-capture.md. */
 export const postgresSettings = {
   'database.hostname': setting('string', undefined, 'The host name of the PostgreSQL server.'),
   'database.port': setting('int', '5432', 'The port of the PostgreSQL server.', { importance: 'high' }),

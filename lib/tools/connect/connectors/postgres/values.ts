@@ -1,5 +1,5 @@
 /**
- * Maps PostgreSQL types to Connect schemas and parses their values. docs/change-data-capture.md lists the
+ * Maps PostgreSQL types to Connect schemas and parses their values. docs/develop/change-data-capture.md lists the
  * differences from Debezium.
  */
 import { dateOf, dayMs, decimalName, logicalTypes } from '../../schema-json.ts'

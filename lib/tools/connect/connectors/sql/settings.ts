@@ -1,7 +1,7 @@
 /** Settings of the SQL sink. They use the same names as Confluent's JDBC sink, with Debezium's names as aliases. */
 import { fixed, setting } from '../../types.ts'
 
-/** The setting definitions. See docs/connect.md. */
+/** The setting definitions. See docs/develop/connectors.md. */
 export const sqlSettings = {
   'connection.url': setting('string', undefined, 'The database URL, such as jdbc:postgresql://localhost:5432/shop.'),
   'connection.user': setting('string', null, 'The database user.', { aliases: ['connection.username'] }),
