@@ -5,6 +5,7 @@ const pages = [
   'config/tables',
   'protocol/support',
   'client/reference',
+  'cli/reference',
   'rpc/proto',
   'common/folding-binary',
   'bench/chart',

@@ -29,7 +29,7 @@ t.test('tables have the ratios of the rounds, and name a cluster that has not co
     '',
     'Kafka did not converge in "reading".',
   ])
-  t.strictSame(headlines.split('\n').slice(2), ['| rate of reading large batches | 0.75 (0.5–2) |'])
+  t.strictSame(headlines.split('\n').slice(2), ['| rate of reading large batches | 30 MB/s | 20 MB/s |'])
 })
 
 t.test('the pages have a place for every section', async (t) => {

@@ -10,12 +10,15 @@ import { type Comparison, wasWarm } from './warm-comparison.ts'
 /** The name under which the results of new clusters are saved. */
 export const newClusters = 'new-clusters'
 
+const systems = [`Samsa ${version}, Node.js ${parseInt(process.versions.node)}`, `Kafka ${kafkaVersion}`]
+
+/** The rows of the README: a title, a workload, one of its results, and a unit unless the result is named after it. */
 const headlines = [
-  ['time to start three nodes', newClusters, 'start, s'],
-  ['memory of the idle cluster', newClusters, 'memory before the load, MB'],
-  ['pause after a leader is killed, with the default timeouts', newClusters, 'leader killed to next write, ms'],
-  ['rate of writing, receiving and committing single records', 'services', 'operations/s'],
-  ['rate of transactions', 'transactions', 'operations/s'],
+  ['time to start three nodes', newClusters, 'start, s', 's'],
+  ['memory of the idle cluster', newClusters, 'memory before the load, MB', 'MB'],
+  ['pause after a leader is killed, with the default timeouts', newClusters, 'leader killed to next write, ms', 'ms'],
+  ['rate of writing, receiving and committing single records', 'services', 'operations/s', 'records/s'],
+  ['rate of transactions', 'transactions', 'operations/s', 'transactions/s'],
   ['rate of writing large batches', 'large-batches', 'MB/s'],
   ['rate of writing batches over TLS', 'tls-batches', 'MB/s'],
   ['rate of reading large batches', 'read-back', 'MB/s'],
@@ -41,24 +44,18 @@ function tableOf(comparisons: readonly Comparison[]): string {
         ...(failedRuns === 0 ? [] : [`${name} failed in ${failedRuns} runs of "${title}", which were repeated.`]),
       ]),
   )
-  const header = [
-    'workload',
-    'result',
-    `Samsa ${version}, Node.js ${parseInt(process.versions.node)}`,
-    `Kafka ${kafkaVersion}`,
-    'ratio per round',
-  ]
+  const header = ['workload', 'result', ...systems, 'ratio per round']
   return [table(header, 2, rows), ...warnings].join('\n\n')
 }
 
 /** Returns the Markdown of each section. The second cluster of each comparison must be Kafka. */
 export function sectionsOf(comparisons: Readonly<Record<string, Comparison>>): Record<string, string> {
   const entries = Object.entries(comparisons)
-  const rows = headlines.flatMap(([title, name, what]) => {
-    const [own, kafka] = comparisons[name]?.series ?? []
-    return own === undefined ? [] : [[title, medianAndRange(ratiosOf(own, kafka, what))]]
+  const rows = headlines.flatMap(([title, name, what, unit = what]) => {
+    const values = comparisons[name]?.series.slice(0, 2).map((series) => median(valuesOf(series, what)))
+    return values === undefined ? [] : [[title, ...values.map((value) => `${format(value)} ${unit}`)]]
   })
-  const sections = { headlines: table(['result', 'Samsa / Kafka'], 1, rows) }
+  const sections = { headlines: table(['result', ...systems], 1, rows) }
   for (const section of ['workloads', 'tenants', newClusters])
     sections[section] = tableOf(entries.filter(([name]) => sectionOf(name) === section).map(([, one]) => one))
   return sections

@@ -4,6 +4,7 @@ import { dirname, join, normalize } from 'node:path'
 import type { Command } from 'commander'
 import t from 'tap'
 import { makeProgram } from '../../lib/tools/cli/program.ts'
+import { pageSection } from '../support/pages.ts'
 import { filesBelow } from './source-tree.ts'
 
 const longestLine = 160
@@ -106,8 +107,17 @@ function complaintsAbout(path: string, text: string): string[] {
   })
 }
 
+/** Finds missing pages and headings in text without Markdown links, such as a message, a help text or a comment. */
+function staleReferences(text: string): string[] {
+  const references = text.matchAll(/(?:"([^"\n]+)" in )?(?<![\w/])(docs\/[\w/-]+\.\w+(?:#[\w-]+)?)/g)
+  return [...references].flatMap(([, heading, target]) => {
+    const anchor = heading === undefined ? '' : `#${[...anchorsOf(`# ${heading}`)][0]}`
+    return brokenLinks('README.md', `](${target}${anchor})`)
+  })
+}
+
 t.test('links, files, scripts and commands in the documentation exist', (t) => {
-  const pages = filesBelow('').filter((path) => path.endsWith('.md'))
+  const pages = filesBelow('').filter((path) => path.endsWith('.md') || path === 'llms.txt')
   t.strictSame(
     pages.flatMap((path) => complaintsAbout(path, readFileSync(path, 'utf8'))),
     [],
@@ -115,25 +125,35 @@ t.test('links, files, scripts and commands in the documentation exist', (t) => {
   t.end()
 })
 
-t.test('the results in README.md appear in the benchmarks', (t) => {
-  const [, table = ''] = /## Benchmarks([^]*?)\n## /.exec(readFileSync('README.md', 'utf8')) ?? []
-  const figures = table.split('\n').flatMap(
-    (line) =>
-      line
-        .split('|')
-        .slice(2, 4)
-        .join()
-        .match(/[\d.]+/g) ?? [],
-  )
-  const benchmarks = (readFileSync('docs/reference/benchmarks.md', 'utf8').match(/\d+(?:\.\d+)?/g) ?? []).map(Number)
-  const isMeasured = (figure: string): boolean =>
-    benchmarks.some((measured) => measured.toFixed(figure.split('.')[1]?.length ?? 0) === figure)
-  t.ok(figures.length >= 10, 'the table is found')
+t.test('messages, help texts, alerts and comments name pages and headings that exist', async (t) => {
+  const files = ['.ci', '.github', 'bin', 'docs', 'lib', 'raft', 'storage', 'test'].flatMap(filesBelow)
+  const sources = files.filter((path) => !/\.(pyc|png|gz)$/.test(path) && path !== 'test/tidy/documents.test.ts')
   t.strictSame(
-    figures.filter((figure) => !isMeasured(figure)),
+    sources.flatMap((path) => staleReferences(readFileSync(path, 'utf8')).map((fault) => `${path}: ${fault}`)),
     [],
   )
-  t.end()
+  for (const text of ['see docs/nothing.md.', '(docs/README.md#nothing)', 'see "No heading" in docs/README.md'])
+    t.equal(staleReferences(text).length, 1, text)
+})
+
+t.test('the index links to every page, so each is at most two links from README.md', async (t) => {
+  const index = readFileSync('docs/README.md', 'utf8')
+  const pages = filesBelow('docs').filter((path) => path.endsWith('.md'))
+  t.strictSame(
+    pages.filter((path) => !index.includes(`](${path.slice('docs/'.length)})`)),
+    ['docs/README.md'],
+  )
+})
+
+t.test('the versions and results in README.md appear side by side in the benchmarks', async (t) => {
+  const rows = pageSection('README.md', '## Benchmarks').matchAll(/^\| [^|]+(\|.*)$/gm)
+  const pairs = [...rows].map(([, cells]) => cells.replaceAll(/ [a-z/]+ \|/gi, ' |'))
+  const benchmarks = readFileSync('docs/reference/benchmarks.md', 'utf8')
+  t.ok(pairs.length >= 5, 'the table is found')
+  t.strictSame(
+    pairs.filter((pair) => !benchmarks.includes(pair)),
+    [],
+  )
 })
 
 t.test('each documentation check detects a sample violation', (t) => {

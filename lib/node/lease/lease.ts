@@ -1,5 +1,5 @@
 /**
- * A broker's lease, during which it may act on its own metadata. docs/internals/architecture.md#the-lease has the safety
+ * A broker's lease, during which it may act on its own metadata. docs/internals/failure-handling.md#the-lease has the safety
  * argument. All times in this folder come from the real monotonic clock.
  */
 import { assert } from '../../common/assert.ts'

@@ -1,4 +1,4 @@
-/** The durations of the lease protocol (docs/internals/architecture.md#the-lease). */
+/** The durations of the lease protocol (docs/internals/failure-handling.md#the-lease). */
 import type { Millis } from '../../common/ids.ts'
 
 /** The durations that follow from a broker's config. */

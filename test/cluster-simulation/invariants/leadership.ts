@@ -1,4 +1,4 @@
-/** Checks that no broker acts on a leadership that it has lost (docs/internals/architecture.md#the-lease). */
+/** Checks that no broker acts on a leadership that it has lost (docs/internals/failure-handling.md#the-lease). */
 import type { LeaderEpoch, Millis, NodeId } from '../../../lib/common/ids.ts'
 import type { Partition } from '../../../lib/node/broker/partition.ts'
 import type { Plan } from '../plan.ts'

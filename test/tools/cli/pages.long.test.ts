@@ -9,7 +9,6 @@ t.jobs = 3
 const packed = 'test/integration/package.long.test.ts packs and installs'
 const otherTools = 'needs tools of other languages'
 const aMinute = 'takes a minute; test/tools/cli/chaos/run.long.test.ts has short ones'
-const transactions = 'needs a transaction that hangs; test/tools/cli/transaction/transaction.long.test.ts'
 /** A shell expression for the cluster's bootstrap addresses. */
 const addresses = `"$(grep -om1 '127[^"]*' .samsa/cluster.json)"`
 
@@ -123,7 +122,7 @@ ${firstProgram('docs/test/temporary-clusters.md', '## Inject faults')}`,
     },
   },
   'docs/operate/explain.md': {
-    before: ['samsa up'],
+    before: ['samsa up', 'samsa topic create orders'],
     omitted: { 'samsa explain group billing': 'needs a stuck group; test/client/explain' },
   },
   'docs/test/cluster-faults.md': {
@@ -143,7 +142,7 @@ ${firstProgram('docs/test/temporary-clusters.md', '## Inject faults')}`,
   },
   'docs/test/timeouts-and-retries.md': { before: ['samsa up --nodes 1', 'samsa topic create orders'] },
   'docs/reference/command-conventions.md': {
-    before: ['samsa up --nodes 1', 'samsa topic create test-1'],
+    before: ['samsa up --nodes 1', 'samsa topic create orders'],
     instead: {
       'samsa profile create prod -b HOST:PORT --command-config FILE':
         'export SAMSA_PROFILES_FILE=profiles.json; samsa profile create prod -b 127.0.0.1:1 --command-config /dev/null',
@@ -155,9 +154,6 @@ ${firstProgram('docs/test/temporary-clusters.md', '## Inject faults')}`,
     omitted: {
       'samsa down --wipe': 'every page ends with it',
       'samsa up --secure': 'test/tools/cli/up/secure.long.test.ts',
-      'samsa transaction describe ID': transactions,
-      'samsa transaction abort ID': transactions,
-      'samsa transaction abort --producer N': transactions,
     },
   },
 }

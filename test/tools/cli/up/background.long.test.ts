@@ -408,10 +408,6 @@ t.test('every command has a description, examples and exit codes in its help', a
   const help = whole.helpInformation()
   const unlisted = names.filter((name) => !new RegExp(`^ {2}${name}\\b`, 'm').test(help))
   t.strictSame(unlisted, [], 'the help lists each command on its own line')
-  const page = pageSection('docs/reference/command-conventions.md', '## Command overview')
-  const described = [...page.matchAll(/^\| (`\w+`(?:, `\w+`)*) \|/gm)].flatMap(
-    ([, row = '']) => row.match(/\w+/g) ?? [],
-  )
-  const current = names.filter((name) => name !== 'lag' && name !== 'log')
-  t.strictSame(described.sort(), current.sort(), 'the docs list all commands except aliases')
+  const page = await readFile('docs/reference/commands.md', 'utf8')
+  t.strictSame(page.match(/(?<=^## samsa )\w+/gm), names, 'the reference describes all commands')
 })
