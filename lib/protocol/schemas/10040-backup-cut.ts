@@ -1,6 +1,6 @@
 /**
  * BackupCut (10040), version 0, a Samsa extension: performs one step of choosing a consistent set of offsets for a
- * backup (docs/operate/backup.md). The state of a cut belongs to the connection.
+ * backup (docs/internals/storage.md#how-a-backup-works). The state of a cut belongs to the connection.
  */
 import { api, array, int16, int32, int64, int8, listOf, string, uuid } from '../schema.ts'
 

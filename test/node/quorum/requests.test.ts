@@ -101,7 +101,7 @@ t.test('a response waits for the local replay, but only briefly for heartbeats a
   )
 })
 
-// docs/operate/production.md states the limits of 1,000 pending requests and 1,000 cached outcomes.
+// docs/internals/resource-limits.md states the limits of 1,000 pending requests and 1,000 cached outcomes.
 t.test('requests are rejected while 1000 others are pending, and after a shutdown', async (t) => {
   const { quorum } = nodeWith({ leader: self })
   const send = async (length) => {

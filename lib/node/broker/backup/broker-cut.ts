@@ -1,4 +1,4 @@
-/** One broker's part of a backup's cut, in the steps that docs/operate/backup.md describes. All methods throw ApiError. */
+/** One broker's part of a backup's cut (docs/internals/storage.md#how-a-backup-works). All methods throw ApiError. */
 import { releaseAll } from '../../../common/buffer-pool.ts'
 import { maxCommitPauseMs } from '../../../common/backup.ts'
 import type { Clock } from '../../../common/deps.ts'

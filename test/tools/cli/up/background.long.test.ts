@@ -11,7 +11,6 @@ import { isRunning, runChild, startChild } from '../../../support/children.ts'
 import { runCommand } from '../../../support/commands.ts'
 import { freePort } from '../../../../lib/tools/local-cluster/port-search.ts'
 import { program, removeFolder, samsa, temporaryFolder } from '../../../support/node-process.ts'
-import { pageSection } from '../../../support/pages.ts'
 import { until } from '../../../support/waiting.ts'
 
 interface Shape {
