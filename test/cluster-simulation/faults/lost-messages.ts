@@ -2,6 +2,7 @@
  * Loses single requests and responses, which faults of the simulated TCP network cannot do. Each message is a step
  * whose name begins with its kind: `client`, `peer` or `controller`.
  */
+import { release } from '../../../lib/common/buffer-pool.ts'
 import { ApiError } from '../../../lib/common/errors.ts'
 import type { Millis, NodeId } from '../../../lib/common/ids.ts'
 import { Later } from '../../../lib/io/later.ts'
@@ -47,9 +48,12 @@ PeerConnection.prototype.request = function (service, payload, timeoutMs) {
   const peers = this.peer === undefined ? [] : [this.peer.nodeId]
   const timeOut = (): Promise<never> => failAfter(timeoutMs, new PeerError('timeout', 'the message was lost'))
   if (isLost(`peer request to ${service}`, peers)) return timeOut()
-  return requestFromPeer
-    .call(this, service, payload, timeoutMs)
-    .then((response) => (isLost?.(`peer response of ${service}`, peers) === true ? timeOut() : response))
+  return requestFromPeer.call(this, service, payload, timeoutMs).then((response) => {
+    if (isLost?.(`peer response of ${service}`, peers) !== true) return response
+    // The caller never gets this response, so it cannot release the buffer.
+    release(response.header)
+    return timeOut()
+  })
 }
 
 const { request: requestFromController } = ClusterQuorum.prototype
