@@ -32,6 +32,8 @@ export interface ReadLimits {
   readonly maxStoredBatches?: number
   /** Lets each buffer of the result hold several consecutive batches, which saves a heap object for each batch. */
   readonly asRanges?: boolean
+  /** Lets ranges in the page cache stay unread and unverified (see `takeUnreadBuffer`). It requires `asRanges`. */
+  readonly allowsUnread?: boolean
 }
 
 /**

@@ -10,7 +10,17 @@ import { assert, AssertionError } from './assert.ts'
 import { smallestPooledBytes } from './sizes.ts'
 
 /** Larger buffers are not pooled. */
-const largestBytes = 8 << 20
+export const largestPooledBytes = 8 << 20
+
+/** The part of a file that holds the contents of an unread buffer. */
+export interface FileRange {
+  readonly descriptor: number
+  readonly position: number
+  /** The number of offsets in the batches of the range. */
+  readonly offsetCount: number
+  /** Allows the descriptor to be closed. */
+  readonly release: () => void
+}
 
 interface Block {
   readonly memory: Buffer
@@ -19,6 +29,7 @@ interface Block {
   /** Infinity once the buffer is forfeited. */
   references: number
   onReturn: (() => void) | undefined
+  range: FileRange | undefined
 }
 
 const blocks = new WeakMap<ArrayBufferLike, Block>()
@@ -70,7 +81,7 @@ export function allocate(bytes: number): Buffer {
 
 /** Returns an uninitialized buffer with one reference. */
 export function takeBuffer(bytes: number): Buffer {
-  if (bytes < smallestPooledBytes || bytes > largestBytes) return allocate(bytes)
+  if (bytes < smallestPooledBytes || bytes > largestPooledBytes) return allocate(bytes)
   // There are four size classes per power of two, because batches are often slightly larger than a power of two.
   const step = 1 << (29 - Math.clz32(bytes))
   const size = Math.ceil(bytes / step) * step
@@ -79,6 +90,23 @@ export function takeBuffer(bytes: number): Buffer {
   block.references = 1
   block.onReturn = observeLoan?.(bytes)
   return viewOf(block.memory, 0, bytes)
+}
+
+/**
+ * Returns a buffer that stands for a range of a file, and keeps the file open until the buffer is released. Its memory
+ * is uninitialized, so it may be passed only to a socket that sends files (see file-writes.ts), and only as a whole.
+ */
+export function takeUnreadBuffer(bytes: number, range: FileRange): Buffer {
+  const buffer = takeBuffer(bytes)
+  const block = blocks.get(buffer.buffer)
+  assert(block !== undefined, 'an unread buffer must have a pooled size')
+  block.range = range
+  return buffer
+}
+
+/** Returns the range that an unread buffer stands for, or undefined for any other buffer. */
+export function fileRangeOf(bytes: Uint8Array): FileRange | undefined {
+  return blocks.get(bytes.buffer)?.range
 }
 
 function takeFree(size: number): Block | undefined {
@@ -92,7 +120,7 @@ function takeFree(size: number): Block | undefined {
 
 function newBlock(size: number): Block {
   const memory = Buffer.allocUnsafeSlow(size)
-  const block = { memory, weak: new WeakRef(memory), references: 0, onReturn: undefined }
+  const block = { memory, weak: new WeakRef(memory), references: 0, onReturn: undefined, range: undefined }
   blocks.set(memory.buffer, block)
   return block
 }
@@ -122,6 +150,8 @@ export function release(bytes: Uint8Array): void {
 function endLoan(block: Block): void {
   block.onReturn?.()
   block.onReturn = undefined
+  block.range?.release()
+  block.range = undefined
 }
 
 /** The result of a read, with one reference for each buffer. A batch that is missing on disk is undefined. */

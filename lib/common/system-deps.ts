@@ -13,7 +13,8 @@ export const systemClock: Clock = {
     // setTimeout fires immediately if the delay exceeds 31 bits.
     const timer = setTimeout(callback, Math.min(Math.max(0, delayMs), 0x7fffffff))
     timer.unref()
-    return { cancel: () => clearTimeout(timer) }
+    // Node.js still wakes up for a cancelled timer that is not referenced.
+    return { cancel: () => clearTimeout(timer.ref()) }
   },
 }
 

@@ -126,6 +126,11 @@ export const samsaConfigs = {
     null,
     'Whether a thread disconnects the clients when a call to the disk has blocked the event loop for `broker.session.timeout.ms`. By default, it runs if another broker uses another file system. It has an effect only on Linux.',
   ),
+  'samsa.zero.copy.enable': define(
+    'boolean',
+    'false',
+    'Whether plaintext listeners send cached batches with sendfile, without verifying their checksums. It needs Linux and Node.js 26.15 or later.',
+  ),
   'samsa.scrub.bytes.per.second': define(
     'long',
     '5242880',

@@ -1,5 +1,5 @@
 /** Append-only files, in a directory or in memory. Operating system errors are passed through unchanged. */
-import { isPooled } from '../../lib/common/buffer-pool.ts'
+import { type FileRange, isPooled } from '../../lib/common/buffer-pool.ts'
 import { Later, laterOf } from '../../lib/io/later.ts'
 
 /** A write in the thread pool. A Later saves the produce path its promises. */
@@ -9,6 +9,9 @@ export type Writing = Promise<void> | Later<void>
 export function asLater(writing: Writing): Later<void> {
   return writing instanceof Later ? writing : laterOf(writing)
 }
+
+/** An open file that a socket may send from. */
+export type LentFile = Pick<FileRange, 'descriptor' | 'release'>
 
 /** An append-only file. */
 export interface GrowingFile {
@@ -22,6 +25,8 @@ export interface GrowingFile {
   read(parts: readonly Buffer[], offset: number): Promise<number>
   /** Reads into `target` until it is full or the file ends. Blocks the event loop. */
   readSync(target: Buffer, offset: number): number
+  /** Keeps the file open for sendfile, if it is open already and the range is in the page cache. */
+  lend?(offset: number, bytes: number): LentFile | undefined
   /** Makes everything written so far survive a power loss. */
   sync(): Promise<void>
   /** Truncates the file; blocks the event loop. */
@@ -73,6 +78,7 @@ export function changedFile(file: GrowingFile, changes: Partial<GrowingFile>): G
     write: (parts, offset, now) => file.write(parts, offset, now),
     read: (parts, offset) => file.read(parts, offset),
     readSync: (target, offset) => file.readSync(target, offset),
+    lend: (offset, bytes) => file.lend?.(offset, bytes),
     sync: () => file.sync(),
     truncate: (size) => file.truncate(size),
     shorten: (size) => file.shorten(size),

@@ -136,7 +136,7 @@ export class FileCopy {
   /** Removes what was written. The file gets no more appends, because a failed write can corrupt its last page. */
   async abandon(): Promise<void> {
     this.file.writer = undefined
-    await this.#folder.removeExcess({ ...this.file, bytes: this.startBytes })
+    await this.#folder.removeExcess({ ...this.file, bytes: this.startBytes }, 'neverSent')
     // Sync the file even though the copy is abandoned, because a file with unsynced writes is never closed.
     if (this.startBytes > 0) await this.#folder.open(this.file).sync()
   }

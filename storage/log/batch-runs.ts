@@ -1,5 +1,5 @@
 /** Describes the batches of a read as runs of index entries, and verifies them, without an object for each batch. */
-import { release, releaseAll, retain, viewOf } from '../../lib/common/buffer-pool.ts'
+import { fileRangeOf, release, releaseAll, retain, viewOf } from '../../lib/common/buffer-pool.ts'
 import type { LeaderEpoch, Offset } from '../../lib/common/ids.ts'
 import { batchSizeBytes } from '../../lib/common/record-batch.ts'
 import type { Address, IndexPage } from '../index/index-page.ts'
@@ -89,14 +89,30 @@ export class BatchRuns {
   }
 }
 
+/** Returns the number of offsets in the batches of a run, including offsets whose records were compacted away. */
+export function offsetCountOf({ spans }: BatchRun): number {
+  let count = 0
+  for (const { page, from, to } of spans)
+    for (let i = from; i < to; i++) count += (page.ends[i] as Offset) - (page.bases[i] as Offset)
+  return count
+}
+
 /**
  * Verifies the runs of a read that starts at `from`. Each buffer of the result may hold several batches. The buffers
- * after a corrupt batch are released.
+ * after a corrupt batch are released. Unread buffers are not verified.
  */
 export function verifyRuns(from: Offset, runs: readonly BatchRun[], stored: readonly RunBytes[]): VerifiedRuns {
   const slice = { batches: [] as Buffer[], sizeBytes: 0, nextOffset: from }
   for (const [index, { kind, spans }] of runs.entries()) {
     const buffers = stored[index] as RunBytes
+    const [whole] = buffers
+    if (whole !== undefined && fileRangeOf(whole) !== undefined) {
+      const { page, to } = spans.at(-1) as EntrySpan
+      slice.batches.push(whole)
+      slice.sizeBytes += whole.length
+      slice.nextOffset = page.ends[to - 1] as Offset
+      continue
+    }
     let current = 0
     let start = 0
     for (const { page, from: first, to } of spans) {

@@ -56,7 +56,12 @@ export class SegmentInventory {
       const isUsed = file !== undefined && segments.pathOf(file) === entry.name
       bytes += entry.bytes - (isUsed ? file.bytes : 0)
       if (state === undefined) unusedFolders.add(entry.folder)
-      else if (isUsed && entry.bytes > file.bytes) await segments.removeExcess(file)
+      else if (isUsed && entry.bytes > file.bytes)
+        // Shortening may need a copy. The excess is never read, so a full disk must not prevent the start.
+        await segments.removeExcess(file).catch((error: unknown) => {
+          bytes -= entry.bytes - file.bytes
+          logger.warn({ err: error, file: entry.name }, 'could not shorten a segment file; the next start will retry')
+        })
       else if (!isUsed && entry.id !== undefined) await segments.disk.remove(entry.name)
     }
     for (const folder of unusedFolders) await segments.disk.remove(folder)

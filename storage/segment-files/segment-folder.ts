@@ -1,7 +1,7 @@
 /** The `segments` folder of a store, which has a subfolder for each log that has files. */
 import type { Offset, TopicId, TopicPartition } from '../../lib/common/ids.ts'
 import { forEachLimited, Semaphore } from '../../lib/io/concurrency.ts'
-import type { FileFolder, GrowingFile, Writing } from '../disk/folder.ts'
+import type { FileFolder, GrowingFile, LentFile, Writing } from '../disk/folder.ts'
 import { storageError } from '../leveldb/database.ts'
 import type { LogNumber } from '../leveldb/keys.ts'
 import { emptyFile, type FileIdentity, type SegmentFile } from './segment-file.ts'
@@ -11,6 +11,7 @@ import { fileName, folderName } from './names.ts'
 export const concurrentSyncs = 2
 /** Each read in flight needs a file descriptor, so their number is limited. */
 const concurrentReads = 8
+const copyStepBytes = 1 << 20
 
 /** The log that a file is created for. */
 export interface FileOwner {
@@ -30,9 +31,11 @@ export class SegmentFolder {
   /** Held by each step of the drain and by deletions, so that no file disappears while it is copied or written. */
   readonly lock = new Semaphore(1)
   readonly #reads = new Semaphore(concurrentReads)
+  readonly #usesZeroCopy: boolean
 
-  constructor(disk: FileFolder) {
+  constructor(disk: FileFolder, { usesZeroCopy = false }: { readonly usesZeroCopy?: boolean } = {}) {
     this.disk = disk
+    this.#usesZeroCopy = usesZeroCopy
   }
 
   pathOf(file: FileIdentity): string {
@@ -71,6 +74,11 @@ export class SegmentFolder {
       .catch((error: unknown) => this.#readFailed(file, error))
   }
 
+  /** See `GrowingFile.lend`. */
+  lend(file: FileIdentity, offset: number, bytes: number): LentFile | undefined {
+    return this.#usesZeroCopy ? this.open(file).lend?.(offset, bytes) : undefined
+  }
+
   /** Like `read`, but blocks the event loop. */
   readSync(file: FileIdentity, target: Buffer, offset: number): number {
     try {
@@ -85,11 +93,37 @@ export class SegmentFolder {
     throw storageError(error, `reading ${this.pathOf(file)}`)
   }
 
-  /** Cuts a file to its length in the catalogue, and deletes it if that is 0. */
-  async removeExcess(file: SegmentFile): Promise<void> {
+  /**
+   * Cuts a file to its length in the catalogue, and deletes it if that is 0. An excess that never entered the catalogue
+   * cannot have been sent, so it is always removed in place, which also works on a full disk.
+   */
+  async removeExcess(file: SegmentFile, excess: 'maybeSent' | 'neverSent' = 'maybeSent'): Promise<void> {
     if (file.bytes === 0) return this.disk.remove(this.pathOf(file))
     // Truncating a file that is already too short would fill it with zeros, and hide the loss from the next startup.
-    if ((await this.read(file, Buffer.alloc(1), file.bytes)) > 0) await this.open(file).shorten(file.bytes)
+    if ((await this.read(file, Buffer.alloc(1), file.bytes)) === 0) return
+    if (this.#usesZeroCopy && excess === 'maybeSent') await this.#replaceWithPrefix({ ...file })
+    else await this.open(file).shorten(file.bytes)
+  }
+
+  /**
+   * Shortens a file without changing its pages. A socket refers to those pages until its client has read them, even
+   * after this process has ended, and a truncation in place would fill a part of them with zeros.
+   */
+  async #replaceWithPrefix(file: SegmentFile): Promise<void> {
+    // No catalogue refers to the copy, so recovery deletes it after a crash.
+    const copy = { ...file, id: this.nextId++ }
+    try {
+      for (let offset = 0; offset < file.bytes; offset += copyStepBytes) {
+        const step = Buffer.allocUnsafeSlow(Math.min(copyStepBytes, file.bytes - offset))
+        if ((await this.read(file, step, offset)) < step.length) throw new Error(`${this.pathOf(file)} is too short`)
+        await this.write(copy, [step], offset, false)
+      }
+      await this.open(copy).sync()
+      await this.disk.rename(this.pathOf(copy), this.pathOf(file))
+    } catch (error) {
+      await this.disk.remove(this.pathOf(copy))
+      throw error
+    }
   }
 
   /** Deletes all files of a log. */

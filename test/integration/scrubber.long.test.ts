@@ -1,6 +1,4 @@
 /** Damage in a copy that nobody reads is found and repaired without an operator. */
-import { closeSync, openSync, readdirSync, readFileSync, writeSync } from 'node:fs'
-import { join } from 'node:path'
 import t from 'tap'
 import { Admin, Producer } from '../../lib/client/index.ts'
 import { assertMatch } from '../support/assertions.ts'
@@ -8,22 +6,9 @@ import { startCluster } from '../support/cluster-processes.ts'
 import { runCommand } from '../support/commands.ts'
 import { range } from '../support/range.ts'
 import { until } from '../support/waiting.ts'
+import { damageSegment } from './damage-segment.ts'
 
 const limitMs = 300_000
-
-/** Changes one byte of a record in a segment file. Returns false if no segment file has the record yet. */
-function damage(dataDir: string, text: string): boolean {
-  const folder = join(dataDir, 'segments')
-  for (const name of readdirSync(folder, { recursive: true }).filter((file) => file.endsWith('.log'))) {
-    const position = readFileSync(join(folder, name)).indexOf(text)
-    if (position < 0) continue
-    const descriptor = openSync(join(folder, name), 'r+')
-    writeSync(descriptor, '#', position)
-    closeSync(descriptor)
-    return true
-  }
-  return false
-}
 
 t.test('a flipped byte in a segment file of a follower is repaired', async (t) => {
   const cluster = await startCluster({ set: { 'samsa.scrub.interval.ms': '1000' } })
@@ -35,7 +20,7 @@ t.test('a flipped byte in a segment file of a follower is repaired', async (t) =
   await admin.createTopic('orders', { partitions: 1, replicationFactor: 3 })
   for (const index of range(8)) await producer.send('orders', [{ value: `order ${index} `.padEnd(500_000, 'x') }])
   const follower = cluster.node(((await partitionOf()).leader % 3) + 1)
-  await until('a segment file has the record', () => damage(follower.dataDir, 'order 6 '), limitMs)
+  await until('a segment file has the record', () => damageSegment(follower.dataDir, 'order 6 '), limitMs)
 
   const report = await until(
     'the repair has begun',

@@ -23,7 +23,7 @@ export class Wire {
   /** Resolves when either side has closed the socket. */
   readonly closed: Promise<void>
 
-  private constructor(socket: Socket) {
+  constructor(socket: Socket) {
     this.socket = socket
     socket.setNoDelay(true)
     socket.on('data', (chunk: Buffer) => this.#take(chunk))

@@ -68,6 +68,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/controller',
     'lib/node/metadata',
     'lib/node/registry',
+    'lib/platform/sendfile.ts',
     'storage/types.ts',
     'lib/node/coordinator/transactions/requests.ts',
     'lib/node/coordinator/transactions/transaction.ts',

@@ -76,6 +76,8 @@ export interface FetchPartition {
 
 /** A consumer's Fetch, with all partitions of its session. */
 export interface FetchRequest {
+  /** See `ReadLimits.allowsUnread`. */
+  readonly allowsUnread?: boolean | undefined
   readonly maxWaitMs: number
   readonly minBytes: number
   readonly maxBytes: number

@@ -49,6 +49,8 @@ export interface RequestContext {
   readonly memory?: ReadMemory | undefined
   /** Passes references to pooled buffers to the connection, which releases them once it has sent the response. */
   readonly releaseWhenSent?: ((buffers: readonly Buffer[]) => void) | undefined
+  /** Whether the response may contain unread buffers (see `takeUnreadBuffer`). */
+  readonly sendsFiles?: boolean | undefined
 }
 
 /** Space on the device with the data directory, in bytes. */

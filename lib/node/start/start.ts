@@ -58,6 +58,7 @@ import { Turns } from '../../io/turns.ts'
 import { LongTurns } from './process/long-turns.ts'
 import { watchProcessUsage } from './process/process-usage.ts'
 import { nodeBudget } from './budget.ts'
+import { loadSendfile } from '../../platform/sendfile.ts'
 
 /** How long a stopping active controller waits for its successor. */
 const resignMs: Millis = 1000
@@ -246,6 +247,9 @@ async function openNodeStore(context: NodeContext): Promise<Store> {
   // Load the codecs first: if the address space is limited, zstd needs it more than the store's optional CRC
   // acceleration does. An error is ignored here, because the broker reports it when it starts.
   if (storage === 'disk' && config['process.roles'].includes('broker')) await loadCodecs().catch(() => undefined)
+  const usesZeroCopy = config['samsa.zero.copy.enable']
+  const obstacle = usesZeroCopy ? loadSendfile() : undefined
+  if (obstacle !== undefined) logger.warn({ reason: obstacle }, 'zero-copy reads are enabled, but not available')
   return openStore({
     clock: runningClock,
     realClock: clock,
@@ -263,6 +267,7 @@ async function openNodeStore(context: NodeContext): Promise<Store> {
     },
     tailCacheBytes: context.budget.shares.tail_cache,
     allowsBlocking: config['samsa.blocking.writes.enable'],
+    usesZeroCopy,
     flushesBeforeAck: config['log.flush.before.ack'],
     ...(faults === undefined ? {} : { faults }),
     ...(storage === 'disk'

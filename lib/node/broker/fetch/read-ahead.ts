@@ -5,7 +5,7 @@
  * A read ahead starts only after a consumer has continued promptly where its last read ended, so slow consumers and
  * random reads cause no extra I/O.
  */
-import { releaseAll } from '../../../common/buffer-pool.ts'
+import { fileRangeOf, releaseAll } from '../../../common/buffer-pool.ts'
 import type { Clock } from '../../../common/deps.ts'
 import type { Millis, Offset } from '../../../common/ids.ts'
 import type { LogSlice, PartitionLog, ReadLimits } from '../../../../storage/types.ts'
@@ -43,6 +43,7 @@ export class ReadAhead {
     const prefetched = await usableResult(expected, limits)
     if (prefetched === undefined && expected !== undefined) discard(expected)
     const slice = prefetched ?? (await log.read(from, limits))
+    if (hasUnread(slice)) return slice
     if (!this.#isClosed && slice.nextOffset < limits.endOffset && this.#expected.length < maxExpectedReads) {
       // A batch above `maxBytes` would exceed the reservation, so it is left for the consumer's own read.
       const next = { ...limits, atLeastOne: false }
@@ -50,7 +51,7 @@ export class ReadAhead {
       // The error is ignored, because the consumer's own read repeats and reports it.
       const result =
         isSequential && this.#hasRoomFor(next.maxBytes)
-          ? log.read(slice.nextOffset, next).catch(() => undefined)
+          ? log.read(slice.nextOffset, next).then(keepIfRead, () => undefined)
           : undefined
       const expiresAt = this.#clock.monotonic() + expiryMs
       this.#expected.push({ log, from: slice.nextOffset, limits: next, revision: log.revision, expiresAt, result })
@@ -78,6 +79,15 @@ export class ReadAhead {
     for (const { limits, result } of this.#expected) if (result !== undefined) reservedBytes += limits.maxBytes
     return reservedBytes <= maxReservedBytes
   }
+}
+
+function hasUnread({ batches }: LogSlice): boolean {
+  return batches.some((batch) => fileRangeOf(batch) !== undefined)
+}
+
+/** Drops unread buffers, because they keep files open, and another consumer may get the result over TLS. */
+function keepIfRead(slice: LogSlice): LogSlice | undefined {
+  return hasUnread(slice) ? void releaseAll(slice.batches) : slice
 }
 
 function discard({ result }: ExpectedRead): void {

@@ -89,6 +89,7 @@ export function fetchApi(services: Services): ApiHandler {
           clientId: context.clientId,
           partitions: plan.partitions,
           memory: context.memory,
+          allowsUnread: context.sendsFiles,
         },
         context.signal,
       )

@@ -76,7 +76,8 @@ export class Interceptor {
         : api.errorResponse(request, release, 'Injected by a fault test.', context)
     const early = await visit('before', before)
     if (early !== 'continue') return fail(early)
-    const response = await api.handle(request, context)
+    // The facts about a fetch come from the headers of its batches, so those must be in memory.
+    const response = await api.handle(request, { ...context, sendsFiles: false })
     const after = factsAfter(reader, before, response, this.#nameOf)
     const late = after === undefined ? 'continue' : await visit('after', after)
     return late === 'continue' ? response : fail(late)

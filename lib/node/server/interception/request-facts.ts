@@ -2,7 +2,7 @@
  * Classifies a request as a `Step`, a kind of request that can have a breakpoint, and describes it and its response.
  */
 import type { TopicId } from '../../../common/ids.ts'
-import { baseOffset, batchHeaderBytes, nextOffset } from '../../../common/record-batch.ts'
+import { baseOffset, nextOffset } from '../../../common/record-batch.ts'
 import type { RequestedPartition, RequestFacts, Step } from '../../../common/request-steps.ts'
 import type { ApiSchema, RequestOf, ResponseInput } from '../../../protocol/schema.ts'
 import { produce } from '../../../protocol/schemas/00-produce.ts'
@@ -20,6 +20,7 @@ import { streamsGroupHeartbeat } from '../../../protocol/schemas/88-streams-grou
 import { shareGroupHeartbeat } from '../../../protocol/schemas/76-share-group-heartbeat.ts'
 import { shareFetch } from '../../../protocol/schemas/78-share-fetch.ts'
 import { shareAcknowledge } from '../../../protocol/schemas/79-share-acknowledge.ts'
+import { splitBatches } from '../../../protocol/records/split.ts'
 
 /** The details of an intercepted request that depend on its API. */
 export type StepFacts = { readonly step: Step } & Partial<Omit<RequestFacts, 'breakpoint' | 'api' | 'clientId'>>
@@ -91,8 +92,7 @@ export const stepReaders: ReadonlyMap<number, StepReader> = new Map([
     delivered: ({ responses }, nameOf) =>
       responses.flatMap(({ topic, topicId = '', partitions }) =>
         partitions.flatMap(({ partitionIndex, records }) => {
-          // The broker returns one buffer for each batch.
-          const batches = [records ?? []].flat().filter(({ length }) => length >= batchHeaderBytes)
+          const batches = [records ?? []].flat().flatMap((range) => splitBatches(range).batches)
           const [first, last] = [batches[0], batches.at(-1)]
           if (first === undefined || last === undefined) return []
           const offset = baseOffset(first)

@@ -151,7 +151,7 @@ export class Dispatcher {
     }
     const usage =
       this.#throttling?.isActive === true ? this.#throttling.begin(connection.principal, clientId ?? '') : undefined
-    const { principal, host, listener, remote, signal, memory, releaseWhenSent } = connection
+    const { principal, host, listener, remote, signal, memory, releaseWhenSent, sendsFiles } = connection
     const authorizer = this.#authorizer
     // The fields are listed explicitly, because a spread followed by other fields takes V8 several microseconds.
     const context = {
@@ -162,6 +162,7 @@ export class Dispatcher {
       signal,
       memory,
       releaseWhenSent,
+      sendsFiles,
       apiVersion,
       clientId,
       authorizer,

@@ -117,6 +117,7 @@ function listenerOptions(
       maxFrameBytes: config['socket.request.max.bytes'],
       maxRequests: config['samsa.connection.max.requests'],
       maxUnsentBytes: config['samsa.connection.max.response.bytes'],
+      usesZeroCopy: config['samsa.zero.copy.enable'],
     },
     maxIdleMs: config['connections.max.idle.ms'],
     backlog: config['socket.listen.backlog.size'],
