@@ -51,7 +51,7 @@ t.test('only a plaintext listener sends unverified batches', { skip: obstacle },
   await Promise.all([assertExact(t, plain), assertExact(t, secure)])
   await until('a segment file has the record', () => damageSegment(node.dataDir, 'order 20 '), 300_000)
   await assertRejects(t, readPartition(plain, 'orders', 0, 20), { message: /has a wrong CRC/ })
-  await assertRejects(t, readPartition(secure, 'orders', 0, 20), { message: /KAFKA_STORAGE_ERROR/ })
+  await assertRejects(t, readPartition(secure, 'orders', 0, 20), { message: /error 56$/ })
 })
 
 t.test('a node without node:ffi says so, and verifies its reads', async (t) => {
@@ -59,5 +59,5 @@ t.test('a node without node:ffi says so, and verifies its reads', async (t) => {
   assertMatch(t, node.log, /zero-copy reads are enabled, but not available/)
   await assertExact(t, await node.wire())
   await until('a segment file has the record', () => damageSegment(node.dataDir, 'order 20 '), 300_000)
-  await assertRejects(t, readPartition(await node.wire(), 'orders', 0, 20), { message: /KAFKA_STORAGE_ERROR/ })
+  await assertRejects(t, readPartition(await node.wire(), 'orders', 0, 20), { message: /error 56$/ })
 })
