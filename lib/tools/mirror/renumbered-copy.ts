@@ -14,12 +14,15 @@ import { type NamedPartition, partitionKey } from '../../client/topic-partition.
 import { type Millis, type Offset, zeroUuid } from '../../common/ids.ts'
 import { baseOffset, recordCount } from '../../common/record-batch.ts'
 import { exit, Failure } from '../common/failure.ts'
+import { isFilledByOtherSources, toleratesOtherRecords } from './shared-target.ts'
 import { OffsetMap } from './offset-map.ts'
 import type { Backlog, PartitionCopy } from './partition-mirror.ts'
 import type { PartitionProgress } from './progress.ts'
 import { readLog } from './read-log.ts'
+import { idOf } from './read-migrations.ts'
 import { inTarget, partitionName, type Route } from './route.ts'
-import { parsePosition, positionMetadata, type SourcePosition, type StoredPosition } from './stored-position.ts'
+import { isOfRollback, parsePosition, positionMetadata, type SourcePosition, type StoredPosition } from './stored-position.ts'
+import { topicConflict, TopicFailure } from './topic-failure.ts'
 
 /** The settings of a mirror that renumbers records. */
 export interface RenumberingOptions extends Route {
@@ -43,6 +46,8 @@ const maxWindowBytes = 8 << 20
 const maxWindowBatches = 64
 /** A quiet partition commits its position at this interval, for clusters that ignore the marker in its metadata. */
 const refreshMs: Millis = 600_000
+/** The interval at which a partition with other writers checks that they are still harmless. */
+const sharingCheckMs: Millis = 30_000
 
 export class RenumberedCopy implements PartitionCopy {
   readonly mergeRules = producedBatches
@@ -50,6 +55,9 @@ export class RenumberedCopy implements PartitionCopy {
   readonly #from: NamedPartition
   readonly #to: NamedPartition
   readonly #writer: PositionWriter
+  /** In a rollback, the offset below which both logs are equal. */
+  readonly #sharedEnd: Offset | undefined
+  #appendedFrom: Offset | undefined
   #position: SourcePosition = { offset: 0, leaderEpoch: -1, topicId: zeroUuid }
   #offsets = OffsetMap.from(0, 0)
   /** The end that the target has if no other producer has written to it. */
@@ -60,12 +68,15 @@ export class RenumberedCopy implements PartitionCopy {
   /** The number of batches between two flushes. It adapts to the speed of the target. */
   #window = 1
   #committedAt: Millis = -Infinity
+  /** Set while the records of other writers, which begin at `offset`, are tolerated. */
+  #foreign: { readonly offset: Offset; checkedAt: Millis } | undefined
 
   constructor(options: RenumberingOptions, from: NamedPartition) {
     const { target, groupId, isTransactional } = options
     this.#options = options
     this.#from = from
     this.#to = inTarget(options, from)
+    this.#sharedEnd = options.sharedEnds?.get(partitionKey(from))
     const onOutcome = ({ error, records, baseOffset: base }: BatchOutcome): void => {
       if (error !== undefined) return
       this.#written = { records: this.#written.records + records, end: Math.max(this.#written.end, base + records) }
@@ -76,13 +87,13 @@ export class RenumberedCopy implements PartitionCopy {
   }
 
   async open(first: Offset): Promise<SourcePosition> {
-    const { target, sharedEnds, change, appends } = this.#options
+    const { source, target, change, appends } = this.#options
     // Fence any earlier mirror of this partition.
     await this.#writer.begin()
     await this.#writer.abort()
     const stored = await this.#stored()
     const [range] = (await wholeRanges(target, [this.#to], timeoutMs, 'readUncommitted')) as [Range]
-    const shared = sharedEnds?.get(partitionKey(this.#from))
+    const shared = this.#sharedEnd
     // An older position shows its last record only if each source record became one record.
     const mappedEnd = change === undefined ? stored?.offsets?.translate(Infinity) : undefined
     const knownEnd = stored === undefined ? (shared ?? 0) : (stored.writtenEnd ?? mappedEnd ?? range.to)
@@ -91,7 +102,8 @@ export class RenumberedCopy implements PartitionCopy {
       this.#options.onProblem(
         `${partitionName(this.#to)} has lost the copied records from offset ${range.to} on in the target.`,
       )
-    this.#position = stored ?? { offset: shared ?? first, leaderEpoch: -1, topicId: zeroUuid }
+    this.#position = stored ?? { offset: shared ?? first, leaderEpoch: -1, topicId: idOf(source, this.#from.topic) }
+    if (shared !== undefined) this.#appendedFrom = Math.min(stored?.appendedFrom ?? Infinity, appends === true ? knownEnd : Infinity)
     this.#offsets =
       stored?.offsets ??
       OffsetMap.from(0, 0).with([
@@ -111,12 +123,17 @@ export class RenumberedCopy implements PartitionCopy {
 
   async maintain({ target, position }: PartitionProgress): Promise<void> {
     if (target !== undefined) this.#requireExpected(target.end, this.#expectedEnd)
+    if (this.#foreign !== undefined && this.#now() - this.#foreign.checkedAt >= sharingCheckMs) {
+      this.#foreign.checkedAt = this.#now()
+      if (!(await toleratesOtherRecords(this.#options, this.#from)))
+        throw new ClientError('closed', `A new group or mirror uses ${partitionName(this.#from)} in the source.`)
+    }
     if (position === undefined && target?.end === 0 && (await this.#stored()) === undefined) throw this.#shortened()
     if (this.#now() - this.#committedAt >= refreshMs) await this.#commit(undefined)
   }
 
   translate(offset: Offset): Offset {
-    return this.#offsets.translate(offset)
+    return Math.min(this.#offsets.translate(offset), this.#appendedFrom ?? Infinity)
   }
 
   async #commit(backlog: Backlog | undefined): Promise<void> {
@@ -124,19 +141,21 @@ export class RenumberedCopy implements PartitionCopy {
     try {
       const { next, runs } = await this.#produce(backlog)
       const { records } = this.#written
-      const end = records > 0 ? this.#written.end : this.#writtenEnd
-      if (records > 0 && end < this.#expectedEnd + records) throw this.#shortened()
-      this.#requireExpected(end, this.#expectedEnd + records)
+      const ownEnd = records > 0 ? this.#written.end : this.#writtenEnd
+      if (records > 0 && ownEnd < this.#expectedEnd + records) throw this.#shortened()
+      this.#requireExpected(ownEnd, this.#expectedEnd + records)
       const { offset, leaderEpoch, topicId } = next
-      const offsets = this.#offsets.with(runs)
+      // In a shared target, every later start finds the other records again, and no group is placed beyond them.
+      const end = this.#foreign?.offset ?? ownEnd
+      const offsets = this.#foreign === undefined ? this.#offsets.with(runs) : OffsetMap.from(0, 0)
       await this.#writer.commit([
-        { ...this.#to, offset, leaderEpoch, metadata: positionMetadata(offsets, topicId, end) },
+        { ...this.#to, offset, leaderEpoch, metadata: positionMetadata(offsets, topicId, end, this.#appendedFrom) },
       ])
       this.#offsets = offsets
       this.#position = next
-      this.#writtenEnd = end
+      this.#writtenEnd = ownEnd
       // The commit marker takes one offset.
-      if (records > 0) this.#expectedEnd = end + Number(this.#options.isTransactional)
+      if (records > 0) this.#expectedEnd = ownEnd + Number(this.#options.isTransactional)
       this.#committedAt = this.#now()
     } catch (error) {
       await this.#writer.abort()
@@ -172,30 +191,39 @@ export class RenumberedCopy implements PartitionCopy {
 
   /** Restarts the partition if the log has unexpected entries. `open` then finds out whether they are records. */
   #requireExpected(end: Offset, expected: Offset): void {
-    if (end > expected && this.#options.appends !== true)
+    if (end > expected && this.#options.appends !== true && this.#foreign === undefined)
       throw new ClientError('closed', `Another producer has written to ${partitionName(this.#to)} in the target.`)
   }
 
   async #requireNoOtherRecords(range: Range, knownEnd: Offset, stored: StoredPosition | undefined): Promise<void> {
     const { groupId, isTransactional, onProblem } = this.#options
+    this.#foreign = undefined
     const isTrimmed = stored === undefined && range.from > knownEnd
     const offset = isTrimmed ? knownEnd : await this.#firstRecord({ ...range, from: Math.max(range.from, knownEnd) })
     if (offset === undefined) return
     const name = partitionName(this.#to)
     if ((await this.#stored())?.offset !== stored?.offset)
       throw new ClientError('closed', `Another mirror has taken over ${name}.`)
+    const isForeign = stored === undefined ? await isFilledByOtherSources(this.#options, this.#from) : isTransactional
+    if (isForeign && (await toleratesOtherRecords(this.#options, this.#from))) {
+      this.#foreign = { offset, checkedAt: this.#now() }
+      return
+    }
     if (stored !== undefined && !isTransactional)
       return onProblem(`${name} has duplicates or records of another producer in the target, from offset ${offset} on.`)
+    if (this.#sharedEnd !== undefined)
+      throw topicConflict(this.#from.topic, 'append-rest', `a producer has written to ${name} in the target since the cutover, at offset ${offset}.`)
     const problem =
       stored === undefined
         ? `${name} already has records in the target, but group "${groupId}" has no position there: it has expired, or the records have another origin.`
         : `${name} has a record at offset ${offset} in the target that this mirror did not write, so moved groups could skip records.`
-    throw new Failure(exit.conflict, problem, {
+    const failure = new Failure(exit.conflict, problem, {
       advice: [
-        'Stop other producers, and any mirror in the opposite direction. Then delete the topic in the target, or choose another name with --rename.',
+        'Stop other producers, and any mirror in the opposite direction.',
         `--append ${stored === undefined ? 'adds all records of the source' : 'continues'} anyway, but copies no group offsets.`,
       ].join('\n'),
     })
+    throw new TopicFailure(this.#from.topic, 'rename', failure)
   }
 
   async #firstRecord(range: Range): Promise<Offset | undefined> {
@@ -205,9 +233,11 @@ export class RenumberedCopy implements PartitionCopy {
   }
 
   async #stored(): Promise<StoredPosition | undefined> {
-    const { target, groupId } = this.#options
+    const { source, target, groupId } = this.#options
     const [commit] = await fetchOffsets(new GroupCoordinator(target, groupId), [this.#to], timeoutMs)
-    return commit && parsePosition(commit)
+    const stored = commit && parsePosition(commit)
+    if (stored === undefined || this.#sharedEnd === undefined) return stored
+    return isOfRollback(stored, this.#sharedEnd, idOf(source, this.#from.topic)) ? stored : undefined
   }
 
   #now(): Millis {

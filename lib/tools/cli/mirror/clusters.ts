@@ -3,6 +3,7 @@ import { keepProcessAlive } from '../../../common/system-deps.ts'
 import { bootstrapIn, readClientProperties } from '../../common/client-properties.ts'
 import { usageFailure } from '../../common/failure.ts'
 import type { Route } from '../../mirror/route.ts'
+import { TopicFailure } from '../../mirror/topic-failure.ts'
 import type { ClientFlags } from '../shared/base-command.ts'
 import type { Effect } from '../shared/effects.ts'
 import { renaming } from '../shared/renames.ts'
@@ -10,6 +11,7 @@ import { startupFailure } from '../shared/startup-failure.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import { rejectIfReadOnly } from '../target/checks.ts'
 import { resolveTarget, type Target } from '../target/resolve.ts'
+import { withAdvice } from './advice.ts'
 import type { RouteFlags } from './flags.ts'
 
 type Side = 'from' | 'to'
@@ -28,21 +30,21 @@ export async function withRoute(
     )
   const resolved = { from: await resolveTarget(from), to: await resolveTarget(to) }
   rejectIfReadOnly(resolved.to, effect)
-  rejectSharedSecret(flags, resolved)
+  await rejectSharedSecret(flags, resolved)
   const { group: groupId, groups, topics } = flags
   const names = { groupId, rename: renaming(flags.rename), translates: (id: string) => groups?.includes(id) ?? true }
   const allowExit = keepProcessAlive()
   return withCluster(from, (source, timeoutMs) =>
     withCluster(to, (target) =>
       work({ source, target, ...names }, timeoutMs).catch((error: unknown) => {
-        throw startupFailure(error, `mirror ${groupId}${topics === undefined ? '' : ` on ${topics.join(',')}`}`)
+        throw startupFailure(error instanceof TopicFailure ? withAdvice(error, flags) : error, `mirror ${groupId}${topics === undefined ? '' : ` on ${topics.join(',')}`}`)
       }),
     ),
   ).finally(allowExit)
 }
 
 /** Returns the flags that select one side, which are the command's own flags if that side is not named. */
-function flagsOf(side: Side, flags: RouteFlags): ClientFlags {
+export function flagsOf(side: Side, flags: RouteFlags): ClientFlags {
   const [addresses, config, profile] = [flags[side], flags[`${side}Config`], flags[`${side}Profile`]]
   const { dir, timeout } = flags
   if (profile !== undefined) {
@@ -62,12 +64,12 @@ function flagsOf(side: Side, flags: RouteFlags): ClientFlags {
 }
 
 /** One client config may serve both clusters only if it reveals no secret to them, as with SCRAM and certificates. */
-function rejectSharedSecret(flags: RouteFlags, targets: Readonly<Record<Side, Target>>): void {
+async function rejectSharedSecret(flags: RouteFlags, targets: Readonly<Record<Side, Target>>): Promise<void> {
   const usesCommonConfig = (side: Side): boolean =>
     (flags[`${side}Config`] ?? flags[`${side}Profile`]) === undefined &&
     (flags.commandConfig !== undefined || ['address', 'default'].includes(targets[side].source))
   if (!usesCommonConfig('from') || !usesCommonConfig('to') || targets.from.addresses === targets.to.addresses) return
-  const mechanism = targets.from.credentials().login?.mechanism
+  const mechanism = (await targets.from.credentials()).login?.mechanism
   if (mechanism === undefined || mechanism.startsWith('SCRAM-')) return
   throw usageFailure(
     `one client config would send the same ${mechanism} credentials to both clusters.`,

@@ -28,6 +28,7 @@ const expected = {
     reassign cancel, reassign status --throttle=1M, schema register, schema set, schema takeover, stream run,
     topic create, topic alter, user create, user create --generate`),
   destroys: list(`
+    mirror reset,
     restore, acl remove, cluster decommission, cluster unregister, cluster finalize-upgrade, config set retention.ms=1,
     config unset samsa.deletion.protection, group delete, group delete-offsets, group reset --execute,
     leader elect --unclean, quorum remove-voter, quota remove, schema delete, storage quarantine remove --execute,
@@ -99,10 +100,10 @@ for (const [title, path, named] of [
     })
   })
 
-t.test('a read-only profile allows only the commands that read', async (t) => {
+t.test('a read-only profile allows only the commands that read, and the server that enforces it', async (t) => {
   await output(`profile create guarded -b ${remote.bootstrap} --read-only`)
   await checkCases(t, await runSelecting('--profile', 'guarded'), ({ line, code }) =>
-    assert.equal(code, expected.reads.includes(line) ? (realHandlers[line] ?? finished) : 4),
+    assert.equal(code, [...expected.reads, 'http'].includes(line) ? (realHandlers[line] ?? finished) : 4),
   )
 })
 
