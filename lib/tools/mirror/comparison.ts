@@ -91,7 +91,11 @@ export class Comparison {
   }
 
   #difference(offset: Offset, reason: string): TopicFailure {
-    return topicConflict(this.#from.topic, 'reset', `${partitionName(this.#from)} differs at offset ${offset}: ${reason}.`)
+    return topicConflict(
+      this.#from.topic,
+      'reset',
+      `${partitionName(this.#from)} differs at offset ${offset}: ${reason}.`,
+    )
   }
 }
 
@@ -124,4 +128,3 @@ function differingField(a: ConsumedRecord, b: ConsumedRecord): string | undefine
 function isSame(a: Buffer | null, b: Buffer | null): boolean {
   return a === null || b === null ? a === b : a.equals(b)
 }
-

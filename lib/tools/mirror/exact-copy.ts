@@ -22,7 +22,11 @@ const requestBytes = 3 << 20
 
 /** Creates the failure for a source partition that no longer has the records that were copied. */
 export function divergence(from: NamedPartition): TopicFailure {
-  return topicConflict(from.topic, 'reset', `${partitionName(from)} was truncated or recreated in the source, so its copy differs.`)
+  return topicConflict(
+    from.topic,
+    'reset',
+    `${partitionName(from)} was truncated or recreated in the source, so its copy differs.`,
+  )
 }
 
 export class ExactCopy implements PartitionCopy {

@@ -42,7 +42,10 @@ export function clearInvalidTimestamps(batch: Buffer): Buffer {
   })
   const header = Buffer.from(batch.subarray(0, recordBatch.batchHeaderBytes))
   header.writeBigInt64BE(BigInt(base), baseTimestampAt)
-  recordBatch.setMaxTimestamp(header, times.reduce((a, b) => Math.max(a, b), -1))
+  recordBatch.setMaxTimestamp(
+    header,
+    times.reduce((a, b) => Math.max(a, b), -1),
+  )
   const section = compress(codecName(recordBatch.codecOf(batch)), Buffer.concat(parts))
   return recordBatch.withRecords(header, section, records.length)
 }

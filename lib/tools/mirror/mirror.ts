@@ -269,9 +269,7 @@ export class Mirror {
     const key = partitionKey(from)
     const reservation = options.reservations?.get(from.topic)
     const copy =
-      reservation === undefined
-        ? new RenumberedCopy(options, from)
-        : new ExactCopy(options, from, reservation)
+      reservation === undefined ? new RenumberedCopy(options, from) : new ExactCopy(options, from, reservation)
     const mirror = new PartitionMirror(copy, {
       onFailure: (error, inFlight) => void this.#retry(from, error, inFlight),
       onCopied: (records, bytes) => {
@@ -389,12 +387,16 @@ function withTopic(error: unknown, topics: readonly string[]): unknown {
 function copyFailure(from: NamedPartition, error: unknown, inFlight: InFlight | undefined): unknown {
   if (error instanceof TopicFailure || affectsAllTopics(error)) return error
   const failure = failureOf(error)
-  const isRejected = failure.cause instanceof KafkaError && ['INVALID_RECORD', 'INVALID_TIMESTAMP'].includes(failure.cause.code)
+  const isRejected =
+    failure.cause instanceof KafkaError && ['INVALID_RECORD', 'INVALID_TIMESTAMP'].includes(failure.cause.code)
   const invalid = isRejected ? inFlight?.invalid : undefined
   if (invalid !== undefined) {
     const message = `the target rejects the timestamp ${invalid.timestamp} at offset ${invalid.offset} of ${partitionName(from)}.`
     return new TopicFailure(from.topic, 'clear-timestamps', failure.with({ message }))
   }
   const place = inFlight === undefined ? '' : ` from offset ${inFlight.offset} on`
-  return failureIn(from.topic, failure.with({ message: `cannot copy ${partitionName(from)}${place}: ${failure.message}` }))
+  return failureIn(
+    from.topic,
+    failure.with({ message: `cannot copy ${partitionName(from)}${place}: ${failure.message}` }),
+  )
 }

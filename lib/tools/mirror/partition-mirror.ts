@@ -117,7 +117,11 @@ export class PartitionMirror implements Backlog {
     }
     this.queuedBytes -= bytes
     const [invalid] = batches.flatMap((batch) => firstInvalidTimestamp(batch) ?? [])
-    if (batches[0] !== undefined) this.#inFlight = { offset: this.#inFlight?.offset ?? baseOffset(batches[0]), invalid: this.#inFlight?.invalid ?? invalid }
+    if (batches[0] !== undefined)
+      this.#inFlight = {
+        offset: this.#inFlight?.offset ?? baseOffset(batches[0]),
+        invalid: this.#inFlight?.invalid ?? invalid,
+      }
     this.#writingBytes = bytes
     this.#taken.bytes += bytes
     const next = this.#queue.splice(0, count).at(-1)?.next

@@ -57,7 +57,8 @@ export async function readMigrations(route: Route, listing: Listing, timeoutMs: 
   return Array.from(identities, ([name, reservation]) => {
     const identity = reservationFor(listing.targetId, idOf(target, rename(name)))
     const reservedFor = inTarget.get(rename(name))
-    const marks = forward.get(rename(name))?.filter((mark) => reservedFor === '' && mark.reservation === reservation) ?? []
+    const marks =
+      forward.get(rename(name))?.filter((mark) => reservedFor === '' && mark.reservation === reservation) ?? []
     const returnMarks = backward.get(name)?.filter((mark) => mark.reservation === identity) ?? []
     const returnPositions = new Map(positions.get(name)?.map((commit) => [commit.partition, parsePosition(commit)]))
     const state = migrationState({

@@ -20,7 +20,13 @@ import type { PartitionProgress } from './progress.ts'
 import { readLog } from './read-log.ts'
 import { idOf } from './read-migrations.ts'
 import { inTarget, partitionName, type Route } from './route.ts'
-import { isOfRollback, parsePosition, positionMetadata, type SourcePosition, type StoredPosition } from './stored-position.ts'
+import {
+  isOfRollback,
+  parsePosition,
+  positionMetadata,
+  type SourcePosition,
+  type StoredPosition,
+} from './stored-position.ts'
 import { topicConflict, TopicFailure } from './topic-failure.ts'
 
 /** The settings of a mirror that renumbers records. */
@@ -98,7 +104,8 @@ export class RenumberedCopy implements PartitionCopy {
         `${partitionName(this.#to)} has lost the copied records from offset ${range.to} on in the target.`,
       )
     this.#position = stored ?? { offset: shared ?? first, leaderEpoch: -1, topicId: idOf(source, this.#from.topic) }
-    if (shared !== undefined) this.#appendedFrom = Math.min(stored?.appendedFrom ?? Infinity, appends === true ? knownEnd : Infinity)
+    if (shared !== undefined)
+      this.#appendedFrom = Math.min(stored?.appendedFrom ?? Infinity, appends === true ? knownEnd : Infinity)
     this.#offsets =
       stored?.offsets ??
       OffsetMap.from(0, 0).with([
@@ -194,7 +201,11 @@ export class RenumberedCopy implements PartitionCopy {
     if (stored !== undefined && !isTransactional)
       return onProblem(`${name} has duplicates or records of another producer in the target, from offset ${offset} on.`)
     if (this.#sharedEnd !== undefined)
-      throw topicConflict(this.#from.topic, 'append-rest', `a producer has written to ${name} in the target since the cutover, at offset ${offset}.`)
+      throw topicConflict(
+        this.#from.topic,
+        'append-rest',
+        `a producer has written to ${name} in the target since the cutover, at offset ${offset}.`,
+      )
     const problem =
       stored === undefined
         ? `${name} already has records in the target, but group "${groupId}" has no position there: it has expired, or the records have another origin.`

@@ -45,8 +45,11 @@ export async function planReset(route: Route, migration: Migration, timeoutMs: M
   const copies = await wholeRanges(target, partitionsOf(target, topic), timeoutMs, 'readUncommitted')
   const originals = await wholeRanges(source, partitionsOf(source, name), timeoutMs, 'readCommitted')
   const overlaps: Overlap[] = []
-  for (const copy of copies) overlaps.push(await overlapOf(route, migration, copy, originals[copy.partition], timeoutMs))
-  const ids = new Set(moved.flatMap(({ groupId }) => (route.translates(groupId) && migration.state !== 'recreated' ? groupId : [])))
+  for (const copy of copies)
+    overlaps.push(await overlapOf(route, migration, copy, originals[copy.partition], timeoutMs))
+  const ids = new Set(
+    moved.flatMap(({ groupId }) => (route.translates(groupId) && migration.state !== 'recreated' ? groupId : [])),
+  )
   const inSource = await offsetsByGroup(source, new Set([name]), timeoutMs, (id) => ids.has(id))
   const groups = moved.flatMap(({ groupId, isShare, offsets }) => {
     const original = inSource.find((group) => group.groupId === groupId)
@@ -117,7 +120,10 @@ async function overlapOf(
   // Version 0.6.0 did not store whether a rollback had appended its records to those of other producers.
   const translate = (from: Offset): Offset =>
     (position?.appendedFrom === undefined ? undefined : translateStored(position, from)) ?? Math.min(from, mark)
-  return { discarded: outside(Math.min(mark, end), mark), translate: (from) => original && Math.min(translate(from), end) }
+  return {
+    discarded: outside(Math.min(mark, end), mark),
+    translate: (from) => original && Math.min(translate(from), end),
+  }
 }
 
 /** Returns the offset of the first committed record or open transaction in a range of the target. */

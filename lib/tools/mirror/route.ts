@@ -107,7 +107,11 @@ export async function readCutoverMarks(
 }
 
 /** Returns the offsets of one of the mirror's own groups. Throws KafkaError. */
-export async function ownOffsets(cluster: Cluster, groupId: string, timeoutMs: Millis): Promise<readonly CommittedOffset[]> {
+export async function ownOffsets(
+  cluster: Cluster,
+  groupId: string,
+  timeoutMs: Millis,
+): Promise<readonly CommittedOffset[]> {
   try {
     return await currentPositions(cluster, { groupId, isShare: false }, timeoutMs)
   } catch (error) {

@@ -33,7 +33,12 @@ export function parsePosition({ offset, leaderEpoch, metadata }: CommittedOffset
 }
 
 /** Returns the metadata of a commit. Earlier versions ignore the fields that they do not know. */
-export function positionMetadata(offsets: OffsetMap, topicId: TopicId, writtenEnd: Offset, appendedFrom: Offset | undefined): string {
+export function positionMetadata(
+  offsets: OffsetMap,
+  topicId: TopicId,
+  writtenEnd: Offset,
+  appendedFrom: Offset | undefined,
+): string {
   return [offsets.toString(), topicId, writtenEnd, appendedFrom ?? [], retainMarker].flat().join('@')
 }
 
@@ -46,6 +51,9 @@ export function isOfRollback({ offset, topicId }: StoredPosition, mark: Offset, 
 }
 
 /** Returns the target offset for a group that has consumed the source up to `offset`. */
-export function translateStored({ offsets, appendedFrom = Infinity }: StoredPosition, offset: Offset): Offset | undefined {
+export function translateStored(
+  { offsets, appendedFrom = Infinity }: StoredPosition,
+  offset: Offset,
+): Offset | undefined {
   return offsets && Math.min(offsets.translate(offset), appendedFrom)
 }

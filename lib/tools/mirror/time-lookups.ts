@@ -29,7 +29,11 @@ export async function compareLookups(route: Route, logs: readonly ComparedLog[],
     const queries = logs.filter(({ newest }) => newest >= 0).map((log) => ({ ...log, timestamp: sample(log) }))
     const [originals, copies] = await Promise.all([
       listOffsets(route.source, queries, timeoutMs),
-      listOffsets(route.target, queries.map((query) => ({ ...query, ...inTarget(route, query) })), timeoutMs),
+      listOffsets(
+        route.target,
+        queries.map((query) => ({ ...query, ...inTarget(route, query) })),
+        timeoutMs,
+      ),
     ])
     await forEachLimited([...queries.entries()], concurrentPartitions, async ([index, query]) => {
       const results = { source: originals[index]?.offset ?? -1, target: copies[index]?.offset ?? -1 }

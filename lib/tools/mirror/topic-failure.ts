@@ -65,6 +65,9 @@ export async function isolateFailures(
     if (affectsAllTopics(error) || isTemporary(error)) throw error
     if (topics.length === 1) return [failureIn(topics[0], error)]
     const half = topics.length >> 1
-    return [...(await isolateFailures(topics.slice(0, half), work)), ...(await isolateFailures(topics.slice(half), work))]
+    return [
+      ...(await isolateFailures(topics.slice(0, half), work)),
+      ...(await isolateFailures(topics.slice(half), work)),
+    ]
   }
 }

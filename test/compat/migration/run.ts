@@ -74,7 +74,11 @@ async function judgeNanoseconds(): Promise<void> {
   for (const [name, line] of Object.entries({ exact: 'cutover --yes --quiet-period 0.1', renumbered: 'run -e' })) {
     const command = `mirror ${line} ${route} --topics nanos --rename nanos=${name}`
     const { stderr } = await run(command)
-    judge(`the ${name} copy names a timestamp in nanoseconds`, stderr.includes(`${nanoseconds} at offset 1 of nanos/0`), stderr)
+    judge(
+      `the ${name} copy names a timestamp in nanoseconds`,
+      stderr.includes(`${nanoseconds} at offset 1 of nanos/0`),
+      stderr,
+    )
     await output(`${command} --clear-invalid-timestamps`)
     const times = (await logOf(target, name)).records.map(({ timestamp }) => timestamp)
     judge(`the ${name} copy clears only that timestamp`, isDeepStrictEqual(times, [now, -1]), times.join())
@@ -199,7 +203,8 @@ async function judgeApplications({ producers, streams, readers }): Promise<void>
 /** Restarts the producer and the groups in Kafka after the rollback, and moves them again. */
 async function judgeSecondAttempt({ producers, readers }): Promise<void> {
   const startReaders = async (address: string): Promise<void> => {
-    for (const [index, protocol] of protocols.entries()) readers[index].push(await apps.consumer(address, protocol, 'none'))
+    for (const [index, protocol] of protocols.entries())
+      readers[index].push(await apps.consumer(address, protocol, 'none'))
     await Promise.all(readers.map((runs) => runs.at(-1).printed('offsets_committed')))
   }
   const stopReaders = () => Promise.all(readers.map((runs) => runs.at(-1).stop()))
@@ -219,14 +224,22 @@ async function judgeSecondAttempt({ producers, readers }): Promise<void> {
   await producers[3].stop()
   const printed = (runs, event: string) => valuesOf(runs.flatMap((app) => app.events(event))).sort()
   const sent = printed(producers, 'producer_send_success')
-  await until('the groups have read every record', () => readers.every((runs) => new Set(printed(runs, 'record_data')).size >= sent.length))
+  await until('the groups have read every record', () =>
+    readers.every((runs) => new Set(printed(runs, 'record_data')).size >= sent.length),
+  )
   await Promise.all([stopReaders(), within('the mirror ends', mirror.ended)])
   for (const [index, runs] of readers.entries()) {
     const read = printed(runs, 'record_data')
-    judge(`after both attempts, the ${protocols[index]} group has read each of ${sent.length} records once`, isDeepStrictEqual(read, sent), `It has read ${read.length}.`)
+    judge(
+      `after both attempts, the ${protocols[index]} group has read each of ${sent.length} records once`,
+      isDeepStrictEqual(read, sent),
+      `It has read ${read.length}.`,
+    )
   }
   await output(rollback)
-  const [returned, original] = await Promise.all([source, target].map(async (side) => (await eventsIn(side)).map(valuesOf)))
+  const [returned, original] = await Promise.all(
+    [source, target].map(async (side) => (await eventsIn(side)).map(valuesOf)),
+  )
   judge('the second rollback adds only the new records to Kafka', isDeepStrictEqual(returned, original))
 }
 

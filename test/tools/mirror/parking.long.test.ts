@@ -38,10 +38,15 @@ t.test('a running mirror outlives deleted and recreated topics, and resumes one 
   await arrives('scratch', 'a')
   for (const topic of ['gone', 'scratch']) await source.admin.deleteTopic(topic)
   await source.send('scratch', 'new')
-  await until('both are parked', () => ['gone', 'scratch'].every((name) => running.stderr().includes(`"${name}" is parked`)))
+  await until('both are parked', () =>
+    ['gone', 'scratch'].every((name) => running.stderr().includes(`"${name}" is parked`)),
+  )
   await source.send('orders', 'b')
   await arrives('orders', 'b')
-  assertMatch(t, await status('orders,scratch'), { code: 6, topics: [{ parked: false }, { state: 'foreign', phase: 'recreated', parked: true }] })
+  assertMatch(t, await status('orders,scratch'), {
+    code: 6,
+    topics: [{ parked: false }, { state: 'foreign', phase: 'recreated', parked: true }],
+  })
   assertMatch(t, await status('orders,scratch --exclude scratch'), { code: 0, topics: [{ topic: 'orders' }] })
   await followAdvice(samsa, `mirror status ${route} --topics scratch`)
   await arrives('scratch', 'new')
@@ -67,29 +72,32 @@ t.test('rejected records and conflicting configs park their topics until the cau
   assertMatch(t, await status('large,small,table'), { code: 0, lag: 0 })
 })
 
-t.test('a truncated topic stays parked, and its reset rewinds a moved group only to the first difference', async (t) => {
-  await source.send('cut', 'a', 'b', 'c')
-  await source.commit('slow', 'cut', 1)
-  await samsa(mirror('cut'))
-  await plant(target.client, 'cut', [at(3, 'lost')])
-  await Promise.all([target.commit('slow', 'cut', 2), target.commit('fast', 'cut', 3)])
-  assertMatch(t, await samsa(mirror('cut')), failure(6, 'was truncated'))
-  await source.send('cut', 'd', 'e')
-  assertMatch(t, await samsa(mirror('cut')), failure(6, 'was truncated'), 'although the source has grown again')
+t.test(
+  'a truncated topic stays parked, and its reset rewinds a moved group only to the first difference',
+  async (t) => {
+    await source.send('cut', 'a', 'b', 'c')
+    await source.commit('slow', 'cut', 1)
+    await samsa(mirror('cut'))
+    await plant(target.client, 'cut', [at(3, 'lost')])
+    await Promise.all([target.commit('slow', 'cut', 2), target.commit('fast', 'cut', 3)])
+    assertMatch(t, await samsa(mirror('cut')), failure(6, 'was truncated'))
+    await source.send('cut', 'd', 'e')
+    assertMatch(t, await samsa(mirror('cut')), failure(6, 'was truncated'), 'although the source has grown again')
 
-  const reset = `mirror reset ${route} --topics cut`
-  const member = new Consumer({ bootstrapServers: target.bootstrapServers, groupId: 'fast', topics: ['cut'] })
-  await new Promise((resolve) => void member.forEach(resolve))
-  assertMatch(t, await samsa(`${reset} --yes`), failure(6, 'group "fast" has members'))
-  await member.close()
-  await target.commit('fast', 'cut', 4)
-  assertMatch(t, await samsa(reset), failure(2, 'discard offsets 3 to 3 of cut/0'))
-  assertMatch(t, await samsa(`${reset} --dry-run`), { code: 0, stdout: containing('group "slow" to offset 2') })
-  t.strictSame([await source.offsets('slow'), await target.values('cut')], [[1], ['a', 'b', 'c', 'lost']])
-  assertMatch(t, await followAdvice(samsa, mirror('cut')), { code: 0 })
-  t.strictSame(await logOf(target.client, 'cut'), await logOf(source.client, 'cut'))
-  t.strictSame([await target.offsets('slow'), await target.offsets('fast')], [[2], [3]])
-})
+    const reset = `mirror reset ${route} --topics cut`
+    const member = new Consumer({ bootstrapServers: target.bootstrapServers, groupId: 'fast', topics: ['cut'] })
+    await new Promise((resolve) => void member.forEach(resolve))
+    assertMatch(t, await samsa(`${reset} --yes`), failure(6, 'group "fast" has members'))
+    await member.close()
+    await target.commit('fast', 'cut', 4)
+    assertMatch(t, await samsa(reset), failure(2, 'discard offsets 3 to 3 of cut/0'))
+    assertMatch(t, await samsa(`${reset} --dry-run`), { code: 0, stdout: containing('group "slow" to offset 2') })
+    t.strictSame([await source.offsets('slow'), await target.values('cut')], [[1], ['a', 'b', 'c', 'lost']])
+    assertMatch(t, await followAdvice(samsa, mirror('cut')), { code: 0 })
+    t.strictSame(await logOf(target.client, 'cut'), await logOf(source.client, 'cut'))
+    t.strictSame([await target.offsets('slow'), await target.offsets('fast')], [[2], [3]])
+  },
+)
 
 t.test('a reset never deletes the original, or an unrelated topic', async (t) => {
   await Promise.all([source.send('precious', 'a'), source.send('unrelated', 'a'), target.send('unrelated', 'b')])
@@ -135,10 +143,18 @@ t.test('the batches that fill gaps change neither lookups by time nor retention'
   await plant(target.client, 'gaps', [at(0, 'a', 1000)], 2)
   await plant(target.client, 'gaps', [at(2, 'b', 2000), at(3, 'c', 3000)], 5)
   const maxTimestamp = -3
-  for (const [timestamp, offset] of [[1500, 2], [3000, 3], [3001, -1], [maxTimestamp, 3]])
+  for (const [timestamp, offset] of [
+    [1500, 2],
+    [3000, 3],
+    [3001, -1],
+    [maxTimestamp, 3],
+  ])
     assertMatch(t, await listOffsets(target.client, [{ topic: 'gaps', partition: 0, timestamp }], 60_000), [{ offset }])
   await samsa(`config unset topic gaps samsa.restoring -b ${target.bootstrapServers}`)
-  await until('the records of 1970 expire', async () => (await logOf(target.client, 'gaps').catch(() => undefined))?.start === 5)
+  await until(
+    'the records of 1970 expire',
+    async () => (await logOf(target.client, 'gaps').catch(() => undefined))?.start === 5,
+  )
 })
 
 t.test('the comparison of lookups finds a marker that makes only the copy start too early', async (t) => {
@@ -148,7 +164,10 @@ t.test('the comparison of lookups finds a marker that makes only the copy start 
   await target.admin.createTopic('times')
   await (await openTransaction(target.client, 'times', 'aborted')).abort()
   await target.settled('times')
-  await target.producer.send('times', [{ value: 'a', timestamp: oldest }, { value: 'b', timestamp: oldest + 10 }])
+  await target.producer.send('times', [
+    { value: 'a', timestamp: oldest },
+    { value: 'b', timestamp: oldest + 10 },
+  ])
   const compare = (from, to) =>
     compareLookups(
       { source: from.client, target: to.client, groupId: '', rename: (topic) => topic, translates: () => false },

@@ -19,11 +19,17 @@ t.test('reports every inherited config that differs, and no other', async (t) =>
   t.strictSame(actions(values), {})
   for (const name of [...Object.keys(values), 'vendor.setting'])
     t.strictSame(Object.keys(actions({ ...values, [name]: '12345' })), [name])
-  t.strictSame(actions({ 'max.compaction.lag.ms': '5', 'segment.ms': '5' }), { 'max.compaction.lag.ms': 'set 5', 'segment.ms': 'keep 5' })
+  t.strictSame(actions({ 'max.compaction.lag.ms': '5', 'segment.ms': '5' }), {
+    'max.compaction.lag.ms': 'set 5',
+    'segment.ms': 'keep 5',
+  })
 })
 
 t.test('translates the timestamp limit of Kafka 2 and 3, but never tightens a limit', async (t) => {
   t.strictSame(actions({ [difference]: unlimited }), { [after]: `set ${unlimited}` })
   t.strictSame(actions({}, { [difference]: '7200000' }), { [before]: 'keep 7200000', [after]: 'set 7200000' })
-  t.strictSame(actions({ [difference]: '7200000', [before]: unlimited, [after]: '5' }), { [before]: 'keep 7200000', [after]: 'keep 5' })
+  t.strictSame(actions({ [difference]: '7200000', [before]: unlimited, [after]: '5' }), {
+    [before]: 'keep 7200000',
+    [after]: 'keep 5',
+  })
 })

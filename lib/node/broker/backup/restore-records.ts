@@ -40,10 +40,7 @@ export async function restoreRecords({ replicas, logs }: RestoreDeps, request: R
   if (recordsEnd < request.endOffset) {
     // Extend the log to `endOffset` with a transaction marker. All clients skip a marker at the end of a log, whereas
     // some would keep fetching an empty batch. It has no timestamp, so lookups by time and retention ignore it.
-    const marker = buildMarker(
-      { producerId: -1, producerEpoch: -1, coordinatorEpoch: 0, outcome: 'commit' },
-      -1,
-    )
+    const marker = buildMarker({ producerId: -1, producerEpoch: -1, coordinatorEpoch: 0, outcome: 'commit' }, -1)
     recordBatch.setBaseOffset(marker, request.endOffset - 1)
     batches.push(marker)
   }

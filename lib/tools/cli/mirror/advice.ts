@@ -29,7 +29,9 @@ export function withAdvice(failure: TopicFailure, flags: RouteFlags): Failure {
       copyAgain,
       'If no consumer starts at a time, add --ignore-time-lookups instead.',
     ],
-    'roll-back': [`Stop the producers in the target, and roll back with "samsa mirror run ${backward}${groups} --exit-at-end".`],
+    'roll-back': [
+      `Stop the producers in the target, and roll back with "samsa mirror run ${backward}${groups} --exit-at-end".`,
+    ],
     'append-rest': [
       `To add the records that are still missing, run "samsa mirror run ${forward} --append --exit-at-end".`,
       'Groups keep their offsets in the target, so they skip nothing, but may repeat records.',
@@ -52,7 +54,11 @@ export function withAdvice(failure: TopicFailure, flags: RouteFlags): Failure {
 type Side = 'from' | 'to'
 
 /** Returns the flags that select one topic in one direction. */
-function routeWords(flags: RouteFlags, [from, to]: readonly [Side, Side], [topic, copy]: readonly [string, string]): string {
+function routeWords(
+  flags: RouteFlags,
+  [from, to]: readonly [Side, Side],
+  [topic, copy]: readonly [string, string],
+): string {
   const values = {
     from: flags[from],
     'from-config': flags[`${from}Config`],

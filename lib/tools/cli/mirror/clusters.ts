@@ -37,7 +37,10 @@ export async function withRoute(
   return withCluster(from, (source, timeoutMs) =>
     withCluster(to, (target) =>
       work({ source, target, ...names }, timeoutMs).catch((error: unknown) => {
-        throw startupFailure(error instanceof TopicFailure ? withAdvice(error, flags) : error, `mirror ${groupId}${topics === undefined ? '' : ` on ${topics.join(',')}`}`)
+        throw startupFailure(
+          error instanceof TopicFailure ? withAdvice(error, flags) : error,
+          `mirror ${groupId}${topics === undefined ? '' : ` on ${topics.join(',')}`}`,
+        )
       }),
     ),
   ).finally(allowExit)

@@ -74,7 +74,11 @@ async function preview(job: CutoverJob, topics: readonly SelectedTopic[]): Promi
   return exit.ok
 }
 
-async function remainingTopics(route: Route, flags: CutoverFlags, timeoutMs: number): Promise<readonly SelectedTopic[]> {
+async function remainingTopics(
+  route: Route,
+  flags: CutoverFlags,
+  timeoutMs: number,
+): Promise<readonly SelectedTopic[]> {
   const topics = await requireTopics(route, flags, (topic) => copyObstacle('keep-offsets', topic), timeoutMs)
   return topics.filter(({ state }) => state !== 'cut-over')
 }
@@ -152,7 +156,10 @@ async function readConfirmation(signal: AbortSignal): Promise<void> {
     // An open pipe would keep the process alive.
     process.stdin.destroy()
   }
-  throw usageFailure('the cutover was not confirmed.', 'Stop the producers first and use --yes. With --ask, a script can answer on standard input after the comparison.')
+  throw usageFailure(
+    'the cutover was not confirmed.',
+    'Stop the producers first and use --yes. With --ask, a script can answer on standard input after the comparison.',
+  )
 }
 
 /** Describes what the source has and the target lacks. Whatever cannot be read is listed as unknown. */

@@ -128,7 +128,9 @@ class MirrorCommand {
     const earlier = [...this.#topics.map(({ name }) => name), ...this.#parked.failures.map(({ topic }) => topic)]
     const selection = await selectTopics(this.#route, this.#flags, this.#timeoutMs, earlier)
     const action = keepOffsets === true ? 'keep-offsets' : append === true ? 'append' : 'renumber'
-    let topics = this.#parked.update(selection, action).filter(({ state }) => state !== 'cut-over' || keepOffsets !== true)
+    let topics = this.#parked
+      .update(selection, action)
+      .filter(({ state }) => state !== 'cut-over' || keepOffsets !== true)
     if (layoutOf(topics) !== layoutOf(this.#topics)) topics = this.#park(topics, await this.#registryFailures(topics))
     const plan = await this.#setup.applyTopics(topics)
     this.#topics = this.#park(topics, plan.failures)
@@ -182,7 +184,9 @@ class MirrorCommand {
         ({ topic }) => topic === schemasTopic,
       )
     const unrelated = topics.flatMap(({ name, state }) => (state === 'open' ? name : []))
-    return isolateFailures(unrelated, (names) => requireSeparateRegistries(target, names.map(rename), this.#timeoutMs, isResuming))
+    return isolateFailures(unrelated, (names) =>
+      requireSeparateRegistries(target, names.map(rename), this.#timeoutMs, isResuming),
+    )
   }
 
   /** Mirrors the current topics until they change. */
@@ -220,7 +224,14 @@ class MirrorCommand {
       topics: topics.map(({ name }) => name),
       reservations: new Map(keepOffsets === true ? topics.map(({ name, reservation }) => [name, reservation]) : []),
       sharedEnds: new Map(
-        topics.filter(({ state }) => state === 'returning').flatMap(({ name: topic, source, returnMarks }) => source.replicas.map((_, partition) => [partitionKey({ topic, partition }), markedEnd(returnMarks, partition)])),
+        topics
+          .filter(({ state }) => state === 'returning')
+          .flatMap(({ name: topic, source, returnMarks }) =>
+            source.replicas.map((_, partition) => [
+              partitionKey({ topic, partition }),
+              markedEnd(returnMarks, partition),
+            ]),
+          ),
       ),
       appends: append === true,
       ...(exitAtEnd === true && { measureMs: 2 * statusMs }),
@@ -257,11 +268,14 @@ class MirrorCommand {
       const lagText = `lag ${lag === null ? 'unknown' : count(lag)}`
       const parked = this.#announced.size
       const parkedText = parked === 0 ? '' : `, ${plural(parked, 'topic')} parked`
-      this.#report.show(`${plural(partitions, 'partition')}, ${plural(total.records, 'record')}${rates}, ${lagText}${parkedText}`, {
-        partitions,
- parked,
-        ...total,
-      })
+      this.#report.show(
+        `${plural(partitions, 'partition')}, ${plural(total.records, 'record')}${rates}, ${lagText}${parkedText}`,
+        {
+          partitions,
+          parked,
+          ...total,
+        },
+      )
       this.#showGroupFailures(status)
       if (blocked.length === 0) unblockedAt = now
       if (this.#flags.exitAtEnd !== true || this.#isStopped || mirror.failedTopics.size > 0) return

@@ -56,11 +56,14 @@ async function planAll(route: Route, flags: ResetFlags, timeoutMs: number): Prom
 function changesOf({ topic, groups, droppedGroups, discarded }: ResetPlan): readonly string[] {
   return [
     ...groups.flatMap(({ groupId, offsets }) =>
-      offsets.map((commit) => `advance group "${groupId}" to offset ${commit.offset} of ${partitionName(commit)} in the source.`),
+      offsets.map(
+        (commit) => `advance group "${groupId}" to offset ${commit.offset} of ${partitionName(commit)} in the source.`,
+      ),
     ),
     ...droppedGroups.map((groupId) => `discard the offsets of group "${groupId}" for "${topic}" in the target.`),
     ...discarded.map(
-      (range) => `discard offsets ${range.from} to ${range.to - 1} of ${partitionName(range)}, which the source has deleted or replaced.`,
+      (range) =>
+        `discard offsets ${range.from} to ${range.to - 1} of ${partitionName(range)}, which the source has deleted or replaced.`,
     ),
     `delete topic "${topic}" in the target.`,
   ]

@@ -32,8 +32,12 @@ export async function selectTopics(
   earlier: readonly string[] = [],
 ): Promise<Selection> {
   const { source, target, rename } = route
-  const list = (cluster: Cluster, names: readonly string[] | null) => cluster.retry(timeoutMs, () => cluster.metadata(names))
-  const [listed, { clusterId: targetId }] = await Promise.all([list(source, flags.topics === undefined ? null : []), list(target, [])])
+  const list = (cluster: Cluster, names: readonly string[] | null) =>
+    cluster.retry(timeoutMs, () => cluster.metadata(names))
+  const [listed, { clusterId: targetId }] = await Promise.all([
+    list(source, flags.topics === undefined ? null : []),
+    list(target, []),
+  ])
   const all = [...new Set(flags.topics ?? listed.topics.flatMap(({ name, internal }) => (internal ? [] : name)))].sort()
   const included = all.filter((name) => flags.exclude?.includes(name) !== true)
   if (earlier.length === 0) requireRenamed(flags.rename, all)

@@ -50,8 +50,13 @@ export function mirrorStatus(flags: RouteFlags): Promise<number> {
     const partitions = await readPartitions(route, selected, timeoutMs)
     const parked = [...unreadable, ...parkingFailures(selected, partitions)]
     const parkedNames = new Set(parked.map(({ topic }) => topic))
-    const topics = (await topicStatuses(route, selected, partitions, timeoutMs)).map((status) => ({ ...status, parked: parkedNames.has(status.topic) }))
-    const failures = [...parked.map((failure) => withAdvice(failure, flags)), ...topics.flatMap(unknownLag)].sort((a, b) => b.exitCode - a.exitCode)
+    const topics = (await topicStatuses(route, selected, partitions, timeoutMs)).map((status) => ({
+      ...status,
+      parked: parkedNames.has(status.topic),
+    }))
+    const failures = [...parked.map((failure) => withAdvice(failure, flags)), ...topics.flatMap(unknownLag)].sort(
+      (a, b) => b.exitCode - a.exitCode,
+    )
     const groups = await readGroupStates(route, partitions, timeoutMs).catch((error: unknown) => {
       const failure = failureOf(error)
       failures.push(failure.with({ message: `the groups are unknown: ${failure.message}` }))
@@ -63,7 +68,8 @@ export function mirrorStatus(flags: RouteFlags): Promise<number> {
       .filter(hasOpenTransaction)
       .map(({ topic, partition, source }) => ({ topic, partition, offset: source?.stable }))
     const problems = failures.map(({ message }) => message)
-    if (flags.json === true) printJson({ lag: unreadable.length > 0 ? null : lagOf(partitions), topics, groups, openTransactions, problems })
+    if (flags.json === true)
+      printJson({ lag: unreadable.length > 0 ? null : lagOf(partitions), topics, groups, openTransactions, problems })
     else {
       printTables(topics, groups ?? [])
       for (const open of openTransactions)
@@ -140,8 +146,13 @@ async function topicSizes(
   return new Map(sums.filter(([, sum]) => !Number.isNaN(sum)))
 }
 
-function parkingFailures(selected: readonly SelectedTopic[], partitions: readonly PartitionProgress[]): readonly TopicFailure[] {
-  const truncated = groupByTopic(partitions.filter(({ source, target }) => (target?.end ?? 0) > (source?.end ?? Infinity)))
+function parkingFailures(
+  selected: readonly SelectedTopic[],
+  partitions: readonly PartitionProgress[],
+): readonly TopicFailure[] {
+  const truncated = groupByTopic(
+    partitions.filter(({ source, target }) => (target?.end ?? 0) > (source?.end ?? Infinity)),
+  )
   return selected.flatMap((topic) => {
     const partition = topic.state === 'reserved' ? truncated.get(topic.name)?.[0] : undefined
     return obstacleTo('status', topic) ?? topic.parked ?? (partition === undefined ? [] : divergence(partition))

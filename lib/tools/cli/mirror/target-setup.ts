@@ -30,7 +30,9 @@ export class TargetSetup {
   }
 
   /** Creates and alters the target topics, or only validates that in a dry run. */
-  async applyTopics(topics: readonly SelectedTopic[]): Promise<CopyPlan & { readonly failures: readonly TopicFailure[] }> {
+  async applyTopics(
+    topics: readonly SelectedTopic[],
+  ): Promise<CopyPlan & { readonly failures: readonly TopicFailure[] }> {
     const [{ target: cluster, rename }, flags, timeoutMs] = [this.#route, this.#flags, this.#timeoutMs]
     const existing = new Map(topics.flatMap(({ target }) => (target === undefined ? [] : [[target.name, target]])))
     const choices = { configs: Object.fromEntries(flags.config ?? []), replicas: flags.replicas }
@@ -48,17 +50,27 @@ export class TargetSetup {
     }
     showCopyPlan({ ...plan, notes: plan.notes.filter((note) => !this.#notes.has(note)) })
     this.#notes = new Set(plan.notes)
-    const rejected = await isolateFailures([...copies.keys()], (names) => this.#execute(plan, new Set(names.map(rename))))
+    const rejected = await isolateFailures([...copies.keys()], (names) =>
+      this.#execute(plan, new Set(names.map(rename))),
+    )
     return { ...plan, failures: [...unplanned, ...rejected] }
   }
 
   async #execute(plan: CopyPlan, names: ReadonlySet<string>): Promise<void> {
     const declared = plan.declared.filter(({ name }) => names.has(name))
     const steps = plan.steps.filter(({ topic }) => names.has(topic))
-    const [failure] = await executeCopyPlan(this.#route.target, { ...plan, declared, steps }, this.#timeoutMs, this.#flags)
+    const [failure] = await executeCopyPlan(
+      this.#route.target,
+      { ...plan, declared, steps },
+      this.#timeoutMs,
+      this.#flags,
+    )
     if (failure === undefined) return
     if (this.#flags.keepOffsets === true && failure.message.includes('samsa.restoring'))
-      throw usageFailure('--keep-offsets needs a Samsa cluster as its target.', 'Without it, the records are renumbered.')
+      throw usageFailure(
+        '--keep-offsets needs a Samsa cluster as its target.',
+        'Without it, the records are renumbered.',
+      )
     throw failure
   }
 

@@ -31,11 +31,18 @@ export async function cutOverWithoutSource(flags: CutoverFlags): Promise<number>
     const topics = existing.filter((name) => !excluded.has(name) && isMirrorReservation(reservations.get(name) ?? ''))
     const change = `open ${enumeration(topics)} for producers, without the records and group offsets that were not copied yet`
     if (flags.dryRun === true) {
-      showPreview({ json: { topics }, would: topics.length === 0 ? [] : [`${change}.`], notChecked: [permission] }, flags)
+      showPreview(
+        { json: { topics }, would: topics.length === 0 ? [] : [`${change}.`], notChecked: [permission] },
+        flags,
+      )
       return exit.ok
     }
     if (topics.length > 0 && flags.yes !== true) await confirm(change, 'Stop all mirrors, and add --yes.', to)
-    const ranges = await wholeRanges(target, topics.flatMap((name) => partitionsOf(target, name)), timeoutMs)
+    const ranges = await wholeRanges(
+      target,
+      topics.flatMap((name) => partitionsOf(target, name)),
+      timeoutMs,
+    )
     const ends = ranges.map(({ topic, partition, to: offset }) => ({ topic, partition, offset }))
     if (topics.length > 0) {
       // If the source returns, the marks show whether it has more records.
@@ -47,7 +54,8 @@ export async function cutOverWithoutSource(flags: CutoverFlags): Promise<number>
     else if (topics.length === 0) say('No selected topic is reserved by a mirror.')
     else {
       print(`Opened ${enumeration(topics)} for producers, without a comparison.`)
-      for (const end of ends) print(`${partitionName(end)} lacks any records of the source from offset ${end.offset} on.`)
+      for (const end of ends)
+        print(`${partitionName(end)} lacks any records of the source from offset ${end.offset} on.`)
     }
     return exit.ok
   })
