@@ -4,6 +4,7 @@ import {
   batchHeaderBytes,
   codecOf,
   computedCrc,
+  currentMagic,
   isControl,
   isTransactional,
   lastOffset,
@@ -14,9 +15,11 @@ import {
   recordCount,
   storedCrc,
 } from '../../common/record-batch.ts'
+import { messageOf } from '../../common/errors.ts'
 import type { LeaderEpoch, Offset, ProducerId, TopicId } from '../../common/ids.ts'
 import { eachRecord, type LogRecord, readRecords } from '../../protocol/records/batch-reader.ts'
 import { loadCodecs } from '../../protocol/records/codecs.ts'
+import { convertLegacyMessage } from '../../protocol/records/legacy-messages.ts'
 import { splitBatches } from '../../protocol/records/split.ts'
 import { ClientError } from '../errors.ts'
 import type { NamedPartition } from '../topic-partition.ts'
@@ -96,7 +99,8 @@ export function fetchedBatches(fetched: FetchedPartition): readonly FetchedBatch
   const waiting = [...fetched.aborted].sort((a, b) => a.firstOffset - b.firstOffset)
   const aborted = new Set<ProducerId>()
   const result: FetchedBatch[] = []
-  for (const bytes of batches) {
+  const current = batches.every(isCurrentFormat) ? batches : batches.flatMap((bytes) => inCurrentFormat(fetched, bytes))
+  for (const bytes of current) {
     checkBatch(fetched, bytes)
     if (nextOffset(bytes) <= from) continue
     while (waiting[0] !== undefined && waiting[0].firstOffset <= lastOffset(bytes))
@@ -109,13 +113,20 @@ export function fetchedBatches(fetched: FetchedPartition): readonly FetchedBatch
   return result
 }
 
+function isCurrentFormat(bytes: Buffer): boolean {
+  return magic(bytes) === currentMagic
+}
+
+function inCurrentFormat(fetched: FetchedPartition, bytes: Buffer): readonly Buffer[] {
+  try {
+    return isCurrentFormat(bytes) ? [bytes] : convertLegacyMessage(bytes, maxSectionBytes)
+  } catch (error) {
+    const what = `an unreadable batch in format v${magic(bytes)} (${messageOf(error)})`
+    throw new UnreadableBatchError(fetched, baseOffset(bytes), what)
+  }
+}
+
 function checkBatch(fetched: FetchedPartition, bytes: Buffer): void {
-  if (magic(bytes) !== 2)
-    throw new UnreadableBatchError(
-      fetched,
-      baseOffset(bytes),
-      `a batch in the old format v${magic(bytes)}, which this client does not support`,
-    )
   if (bytes.length < batchHeaderBytes) throw new UnreadableBatchError(fetched, fetched.from, 'a truncated batch')
   if (computedCrc(bytes) !== storedCrc(bytes))
     throw new UnreadableBatchError(fetched, nextOffset(bytes) - 1, 'a batch with a wrong checksum')

@@ -12,13 +12,15 @@ import { Mirror, type MirrorOptions } from './mirror.ts'
 import { hasOpenTransaction, type PartitionProgress, readProgress } from './progress.ts'
 import { inTarget, partitionName, type Route, writeCutoverMarks } from './route.ts'
 import { compareLookups } from './time-lookups.ts'
+import type { TopicFailure } from './topic-failure.ts'
 
 /** The topics of a cutover, and its dialogue with the operator. */
 export interface CutoverOptions extends Route, Pick<MirrorOptions, 'onClearedTimestamp'> {
   /** The reservation of each source topic. */
   readonly reservations: ReadonlyMap<string, string>
   readonly compacted: ReadonlySet<string>
-  readonly comparesLookups: boolean
+  /** Called for each topic whose records are equal, but whose lookups by time differ. The cutover continues. */
+  readonly onLookupDifference: (difference: TopicFailure) => void
   /** How long the source must have had no writes. */
   readonly quietMs: Millis
   readonly timeoutMs: Millis
@@ -161,7 +163,8 @@ export class Cutover {
 
   async #compareLookups(): Promise<void> {
     const logs = Array.from(this.#comparisons.values(), ({ compared }) => compared)
-    if (this.#options.comparesLookups) await compareLookups(this.#options, logs, this.#options.timeoutMs)
+    for (const difference of await compareLookups(this.#options, logs, this.#options.timeoutMs))
+      this.#options.onLookupDifference(difference)
   }
 
   /** Waits until the target has the source's current bounds, and everything between them is compared. */

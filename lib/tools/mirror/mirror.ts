@@ -378,7 +378,7 @@ function isRetriable(error: unknown): boolean {
 
 /** Attributes an error of a request for many topics to the topic that it names. */
 function withTopic(error: unknown, topics: readonly string[]): unknown {
-  if (error instanceof UnreadableBatchError) return new TopicFailure(error.topic, 'rewrite', failureOf(error))
+  if (error instanceof UnreadableBatchError) return new TopicFailure(error.topic, 'remove-batch', failureOf(error))
   const topic = error instanceof ResponseError ? error.about.topic : undefined
   return topic !== undefined && topics.includes(topic) && !affectsAllTopics(error) ? failureIn(topic, error) : error
 }

@@ -6,7 +6,7 @@ import type { Millis, Offset, Timestamp } from '../../common/ids.ts'
 import { forEachLimited } from '../../io/concurrency.ts'
 import { RecordReader } from './read-log.ts'
 import { inTarget, partitionName, type Route } from './route.ts'
-import { topicConflict } from './topic-failure.ts'
+import { topicConflict, type TopicFailure } from './topic-failure.ts'
 
 /** A source partition whose records below `end` equal their copies, and the range of their timestamps. */
 export interface ComparedLog extends NamedPartition {
@@ -20,13 +20,20 @@ const samples: readonly ((log: ComparedLog) => Timestamp)[] = [
   ({ oldest }) => oldest,
   ({ oldest, newest }) => Math.round((oldest + newest) / 2),
   ({ newest }) => newest,
-  ({ newest }) => newest + 1,
+  ({ newest }) => Math.min(newest + 1, Number.MAX_SAFE_INTEGER),
 ]
 
-/** Throws TopicFailure for a difference, and KafkaError. The codecs must be loaded. */
-export async function compareLookups(route: Route, logs: readonly ComparedLog[], timeoutMs: Millis): Promise<void> {
+/** Returns one difference for each topic that has any. Throws KafkaError. The codecs must be loaded. */
+export async function compareLookups(
+  route: Route,
+  logs: readonly ComparedLog[],
+  timeoutMs: Millis,
+): Promise<readonly TopicFailure[]> {
+  const differences = new Map<string, TopicFailure>()
   for (const sample of samples) {
-    const queries = logs.filter(({ newest }) => newest >= 0).map((log) => ({ ...log, timestamp: sample(log) }))
+    const queries = logs
+      .filter(({ topic, newest }) => newest >= 0 && !differences.has(topic))
+      .map((log) => ({ ...log, timestamp: sample(log) }))
     const [originals, copies] = await Promise.all([
       listOffsets(route.source, queries, timeoutMs),
       listOffsets(
@@ -38,13 +45,15 @@ export async function compareLookups(route: Route, logs: readonly ComparedLog[],
     await forEachLimited([...queries.entries()], concurrentPartitions, async ([index, query]) => {
       const results = { source: originals[index]?.offset ?? -1, target: copies[index]?.offset ?? -1 }
       if (await areEquivalent(route, query, results, timeoutMs)) return
-      throw topicConflict(
+      const difference = topicConflict(
         query.topic,
-        'reset-or-ignore-lookups',
+        'upgrade-and-reset',
         `a lookup of timestamp ${query.timestamp} in ${partitionName(query)} finds offset ${results.source} in the source, but ${results.target} in the target.`,
       )
+      differences.set(query.topic, difference)
     })
   }
+  return [...differences.values()]
 }
 
 async function areEquivalent(

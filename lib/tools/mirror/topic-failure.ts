@@ -7,7 +7,7 @@ export type Remedy =
   | 'retry'
   | 'reset'
   | 'reset-or-resend'
-  | 'reset-or-ignore-lookups'
+  | 'upgrade-and-reset'
   | 'roll-back'
   | 'append-rest'
   | 'rename'
@@ -16,7 +16,7 @@ export type Remedy =
   | 'renumber'
   | 'use-original'
   | 'clear-timestamps'
-  | 'rewrite'
+  | 'remove-batch'
 
 export class TopicFailure extends Failure {
   /** The name in the source. */

@@ -95,7 +95,7 @@ function groupsAreReady(...names: string[]): Promise<unknown> {
 
 /** Cuts over topics, and stops their producer only when the command asks for that. */
 async function cutOver(topics: readonly string[], stopProducer: () => Promise<unknown>): Promise<void> {
-  const child = await start(`mirror cutover ${route} --topics ${topics.join()} --ask`)
+  const child = await start(`mirror cutover ${route} --topics ${topics.join()}`)
   await until('the logs are compared', () => child.ending() ?? child.stderr().includes('enter "yes"'))
   await stopProducer()
   child.process.stdin.write('yes\n')

@@ -47,9 +47,7 @@ t.test('the examples in docs/moving.md print the documented output', async (t) =
       await writeFile(join(folder, file), expected)
       continue
     }
-    // The page shows the question that the cutover asks on a terminal.
-    const asking = command.replace('mirror cutover', '$& --ask')
-    const script = `(${asking.replaceAll('kafka:9092', kafka.bootstrap).replace('samsa:9092', local.bootstrap)}) 2>&1`
+    const script = `(${command.replaceAll('kafka:9092', kafka.bootstrap).replace('samsa:9092', local.bootstrap)}) 2>&1`
     const { code, stdout } = await runChild('/bin/sh', ['-c', script], { cwd: folder, env, input: 'yes\n' })
     t.equal(code, 0, command)
     // The page leaves out the output of commands that only prepare a step.

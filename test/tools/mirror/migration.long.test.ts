@@ -50,7 +50,7 @@ t.test('keeps offsets across codecs, aborted transactions and a start inside a b
   await assertRejects(t, target.send('exact', 'early'), { code: 'POLICY_VIOLATION' })
   assertMatch(t, await mirror('exact'), failure(6, 'Add --keep-offsets'))
 
-  const asking = await start('cutover --topics exact --quiet-period 0.01 --ask')
+  const asking = await start('cutover --topics exact --quiet-period 0.01')
   await until('the cutover asks', () => asking.stderr().includes('the same 11 records'))
   await source.send('exact', 'last')
   await source.admin.deleteRecords({ topic: 'exact', partition: 0, nextOffset: 2 })
@@ -145,7 +145,7 @@ t.test('both modes report deleted records, recreated topics and existing records
     assertMatch(t, await mirror(name, flags), recreated)
     await Promise.all([source.send(`own-${name}`, 'a'), target.send(`own-${name}`, 'b')])
     assertMatch(t, await mirror(`own-${name}`, flags), failure(6, existing))
-    assertMatch(t, await status(`own-${name}`), { code: flags ? 3 : 6, lag: null, topics: [{ parked: flags === '' }] })
+    assertMatch(t, await status(`own-${name}`), { code: 3, lag: null, topics: [{ parked: flags === '' }] })
   }
 })
 

@@ -5,8 +5,9 @@ import { listOffsets } from '../../../lib/client/admin/offsets.ts'
 import { Consumer } from '../../../lib/client/index.ts'
 import { zeroUuid } from '../../../lib/common/ids.ts'
 import { buildBatch } from '../../../lib/protocol/records/batch-builder.ts'
+import { reservationFor } from '../../../lib/tools/mirror/route.ts'
 import { compareLookups } from '../../../lib/tools/mirror/time-lookups.ts'
-import { assertMatch, assertRejects, containing } from '../../support/assertions.ts'
+import { assertMatch, containing } from '../../support/assertions.ts'
 import { startChild } from '../../support/children.ts'
 import { runCommand } from '../../support/commands.ts'
 import { program } from '../../support/node-process.ts'
@@ -65,8 +66,12 @@ t.test('rejected records and conflicting configs park their topics until the cau
   await target.settled('small')
   t.strictSame(await target.values('small'), ['a', 'b'])
   assertMatch(t, await status('large,small,table'), {
-    code: 6,
-    problems: [containing('cleanup.policy=delete in the target'), containing('cannot copy large/0 from offset 1 on')],
+    code: 3,
+    topics: [
+      { reason: containing('cannot copy large/0 from offset 1 on') },
+      { reason: null },
+      { reason: containing('cleanup.policy=delete in the target') },
+    ],
   })
   assertMatch(t, await samsa(`${line} -c cleanup.policy=delete`), { code: 0 })
   assertMatch(t, await status('large,small,table'), { code: 0, lag: 0 })
@@ -83,6 +88,7 @@ t.test(
     assertMatch(t, await samsa(mirror('cut')), failure(6, 'was truncated'))
     await source.send('cut', 'd', 'e')
     assertMatch(t, await samsa(mirror('cut')), failure(6, 'was truncated'), 'although the source has grown again')
+    assertMatch(t, await status('cut'), { code: 6, topics: [{ parked: true }] })
 
     const reset = `mirror reset ${route} --topics cut`
     const member = new Consumer({ bootstrapServers: target.bootstrapServers, groupId: 'fast', topics: ['cut'] })
@@ -174,15 +180,37 @@ t.test('the comparison of lookups finds a marker that makes only the copy start 
       [{ topic: 'times', partition: 0, end: 4, oldest, newest: oldest + 10 }],
       60_000,
     )
-  await assertRejects(t, compare(source, target), /finds offset 3 in the source, but 0 in the target/)
-  await compare(target, source)
+  assertMatch(t, await compare(source, target), [
+    { message: containing('finds offset 3 in the source, but 0 in the target') },
+  ])
+  t.strictSame(await compare(target, source), [])
+
+  const reservation = reservationFor(
+    (await source.client.metadata([])).clusterId,
+    (await source.client.topic('times')).id,
+  )
+  await samsa(`config set topic times samsa.restoring=${reservation} -b ${target.bootstrapServers}`)
+  const { code, stdout, stderr } = await samsa(`${cutover('times')} --yes --json`)
+  assertMatch(t, { code, stderr }, failure(0, 'samsa mirror reset'), 'the cutover only warns')
+  assertMatch(t, JSON.parse(stdout), { topics: ['times'], warnings: [containing('a lookup of timestamp')] })
 })
 
-t.test('without a terminal, the cutover accepts a piped answer, but never asks or waits for one', async (t) => {
+t.test('without a terminal, the cutover reads a piped answer, but does not wait for it forever', async (t) => {
   await source.send('scripted', 'a')
-  const child = await start(cutover('scripted'))
-  t.strictSame([(await child.ended).code, child.stderr().includes('enter "yes"')], [2, false])
-  assertMatch(t, await samsa(cutover('scripted'), 'yes\n'), { code: 0 })
+  const child = await start(`${cutover('scripted')} --answer-timeout 0.1`)
+  t.equal((await child.ended).code, 2)
+  assertMatch(t, await samsa(cutover('scripted'), 'no\n'), failure(1, 'no topic was opened'))
+  assertMatch(t, await samsa(cutover('scripted'), 'yes\n'), { code: 0, stdout: containing('Opened scripted') })
+})
+
+t.test('the status fails after a rollback only once the source has records that the copy lacks', async (t) => {
+  await source.send('idle', 'a')
+  await samsa(`${cutover('idle')} --yes`)
+  await samsa(`mirror ${back} --topics idle -e`)
+  const topics = [{ state: 'cut-over', phase: 'rolled-back' }]
+  assertMatch(t, await status('idle'), { code: 0, topics, problems: [] })
+  await source.send('idle', 'b')
+  assertMatch(t, await status('idle'), { code: 6, topics, problems: [containing('was rolled back')] })
 })
 
 t.test('opens a copy without its source', async (t) => {

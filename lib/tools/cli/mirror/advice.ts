@@ -24,10 +24,11 @@ export function withAdvice(failure: TopicFailure, flags: RouteFlags): Failure {
       copyAgain,
       exclude,
     ],
-    'reset-or-ignore-lookups': [
+    'upgrade-and-reset': [
+      'The records are equal, but a consumer that starts at a time may start at another record in the target.',
       'Brokers of version 0.6.0 caused this in topics with transactions, so upgrade the target first.',
       copyAgain,
-      'If no consumer starts at a time, add --ignore-time-lookups instead.',
+      'If no consumer starts at a time, you can keep the copy.',
     ],
     'roll-back': [
       `Stop the producers in the target, and roll back with "samsa mirror run ${backward}${groups} --exit-at-end".`,
@@ -42,13 +43,18 @@ export function withAdvice(failure: TopicFailure, flags: RouteFlags): Failure {
     renumber: [`To roll back, run "samsa mirror run ${forward}${groups} --exit-at-end".`],
     'use-original': ['There is nothing to copy back. Restart the moved consumers in the original cluster.', exclude],
     'clear-timestamps': ['To copy such records without a timestamp, add --clear-invalid-timestamps.', exclude],
-    rewrite: [
-      'The topic continues once retention has removed that batch from the source.',
-      "Records in a format older than Kafka 0.11 can also be copied with Kafka's MirrorMaker, which gives them new offsets.",
+    'remove-batch': [
+      'The topic continues once retention or a deletion of records has removed that batch from the source.',
+      'That also removes the earlier records in both clusters, so let all groups read them first.',
       exclude,
     ],
   }
   return failure.with({ advice: [advice ?? [], lines[remedy]].flat().join('\n') })
+}
+
+/** Formats a problem that does not fail the command. */
+export function warningText({ message, advice = '' }: Failure): string {
+  return [`samsa: warning: ${message}`, ...advice.split('\n')].join('\n  ')
 }
 
 type Side = 'from' | 'to'

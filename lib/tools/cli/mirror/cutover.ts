@@ -11,6 +11,7 @@ import { type GroupState, groupStateTexts } from '../../mirror/group-states.ts'
 import { isOwnGroup, type Route } from '../../mirror/route.ts'
 import { missingAcls, missingQuotas, missingUsers } from '../../mirror/security.ts'
 import { print, printJson, say } from '../shared/output.ts'
+import { warningText, withAdvice } from './advice.ts'
 import { withRoute } from './clusters.ts'
 import type { CutoverFlags } from './flags.ts'
 import { copyObstacle } from './parked-topics.ts'
@@ -27,8 +28,11 @@ interface CutoverJob {
   readonly timeoutMs: number
 }
 
-/** How long the command reads an answer for which it has not asked. */
-const pipedAnswerMs = 1000
+interface CutoverResult {
+  readonly records: number
+  readonly groups: readonly GroupState[]
+  readonly warnings: readonly string[]
+}
 
 /** Cuts over the selected topics that are still reserved. */
 export function mirrorCutover(flags: CutoverFlags): Promise<number> {
@@ -43,14 +47,16 @@ export function mirrorCutover(flags: CutoverFlags): Promise<number> {
     if (flags.dryRun === true) return preview({ route, flags, setup, timeoutMs }, topics)
     // These lists are read first, so that they do not prolong the pause of the producers.
     const leftOut = await listLeftOut(route, names, timeoutMs)
-    const { records, groups } =
-      topics.length === 0 ? { records: 0, groups: [] } : await cutOver({ route, flags, setup, timeoutMs }, topics)
+    const { records, groups, warnings } =
+      topics.length === 0
+        ? { records: 0, groups: [], warnings: [] }
+        : await cutOver({ route, flags, setup, timeoutMs }, topics)
     const shares = groups.flatMap(({ group, isShare }) =>
       isShare ? `acknowledgements above the start offsets of share group "${group}"` : [],
     )
     const notCopied = [...leftOut, ...shares, 'broker and group configs, and the state of producers']
     const opened = names.map(route.rename)
-    if (flags.json === true) printJson({ topics: opened, records, groups, notCopied, notes })
+    if (flags.json === true) printJson({ topics: opened, records, groups, notCopied, notes, warnings })
     else if (opened.length === 0) say('All selected topics have been cut over.')
     else {
       print(`Opened ${enumeration(opened)} for producers, after comparing ${plural(records, 'record')}.`)
@@ -63,14 +69,14 @@ export function mirrorCutover(flags: CutoverFlags): Promise<number> {
 }
 
 async function preview(job: CutoverJob, topics: readonly SelectedTopic[]): Promise<number> {
-  const { records } = await cutOver(
+  const { records, warnings } = await cutOver(
     job,
     topics.filter(({ state }) => state === 'reserved'),
   )
   const names = topics.map(({ name }) => job.route.rename(name))
   const would = names.length === 0 ? [] : [`open ${enumeration(names)}; compared ${plural(records, 'record')} so far.`]
   const notChecked = ['producers, groups, uncopied records and deleted keys', permission]
-  showPreview({ json: { topics: names, records }, would, notChecked }, job.flags)
+  showPreview({ json: { topics: names, records, warnings }, would, notChecked }, job.flags)
   return exit.ok
 }
 
@@ -93,7 +99,8 @@ async function prepareAll(setup: TargetSetup, topics: readonly SelectedTopic[]):
 async function cutOver(
   { route, flags, setup, timeoutMs }: CutoverJob,
   topics: readonly SelectedTopic[],
-): Promise<{ readonly records: number; readonly groups: readonly GroupState[] }> {
+): Promise<CutoverResult> {
+  const warnings: string[] = []
   const report = new ProgressReport(flags)
   const ended = new AbortController()
   let isAsking = false
@@ -103,18 +110,19 @@ async function cutOver(
     compacted: new Set(
       topics.flatMap(({ name, source }) => (configOf(source, 'cleanup.policy').includes('compact') ? name : [])),
     ),
-    comparesLookups: flags.ignoreTimeLookups !== true,
+    onLookupDifference: (difference) => {
+      warnings.push(difference.message)
+      report.say(warningText(withAdvice(difference, flags)))
+    },
     onClearedTimestamp: flags.clearInvalidTimestamps && ((message) => report.say(message)),
     quietMs: flags.quietPeriod * 1000,
     timeoutMs,
     onRetry: report.onRetry,
     confirm: async () => {
       if (flags.yes === true) return
-      if (!process.stdin.isTTY && flags.ask !== true) {
-        // Scripts for 0.6.0 pipe in their answer. `setImmediate` lets a stalled process read it before giving up.
-        void delay(route.source.deps.clock, pipedAnswerMs, ended.signal).then(() => setImmediate(() => ended.abort()))
-        return readConfirmation(ended.signal)
-      }
+      // A pipe may stay open although nothing will ever write to it.
+      if (!process.stdin.isTTY)
+        void delay(route.source.deps.clock, flags.answerTimeout * 1000, ended.signal).then(() => ended.abort())
       isAsking = true
       report.say(
         `Both clusters have the same ${plural(cutover.records, 'record')} so far. Stop the producers of these topics, and then enter "yes".`,
@@ -137,7 +145,7 @@ async function cutOver(
   }, 200)
   try {
     const groups = await (flags.dryRun === true ? cutover.rehearse().then(() => []) : cutover.run())
-    return { records: cutover.records, groups }
+    return { records: cutover.records, groups, warnings }
   } finally {
     clearInterval(timer)
     ended.abort()
@@ -158,7 +166,7 @@ async function readConfirmation(signal: AbortSignal): Promise<void> {
   }
   throw usageFailure(
     'the cutover was not confirmed.',
-    'Stop the producers first and use --yes. With --ask, a script can answer on standard input after the comparison.',
+    'Enter "yes", or stop the producers first and use --yes. A script must answer within --answer-timeout.',
   )
 }
 

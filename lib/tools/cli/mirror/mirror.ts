@@ -128,7 +128,7 @@ class MirrorCommand {
     const earlier = [...this.#topics.map(({ name }) => name), ...this.#parked.failures.map(({ topic }) => topic)]
     const selection = await selectTopics(this.#route, this.#flags, this.#timeoutMs, earlier)
     const action = keepOffsets === true ? 'keep-offsets' : append === true ? 'append' : 'renumber'
-    let topics = this.#parked
+    let topics: readonly SelectedTopic[] = this.#parked
       .update(selection, action)
       .filter(({ state }) => state !== 'cut-over' || keepOffsets !== true)
     if (layoutOf(topics) !== layoutOf(this.#topics)) topics = this.#park(topics, await this.#registryFailures(topics))

@@ -10,8 +10,8 @@ import { markedEnd, type MigrationState, obstacleTo } from '../../mirror/migrati
 import { hasOpenTransaction, lagOf, type PartitionProgress, readProgress } from '../../mirror/progress.ts'
 import { partitionName, type Route } from '../../mirror/route.ts'
 import type { TopicFailure } from '../../mirror/topic-failure.ts'
-import { print, printJson, sayFailure, table } from '../shared/output.ts'
-import { withAdvice } from './advice.ts'
+import { print, printJson, say, sayFailure, table } from '../shared/output.ts'
+import { warningText, withAdvice } from './advice.ts'
 import { withRoute } from './clusters.ts'
 import type { RouteFlags } from './flags.ts'
 import { checkNames, type SelectedTopic, selectTopics } from './selection.ts'
@@ -36,27 +36,31 @@ interface TopicStatus {
   readonly phase: MigrationState
   /** Whether a mirror leaves the topic out until its problem is solved. */
   readonly parked: boolean
+  /** The reason why the topic is parked. */
+  readonly reason: string | null
   readonly lag: number | null
   readonly sourceBytes: number | null
   readonly targetBytes: number | null
   readonly partitions: readonly { readonly partition: number; readonly lag: number | null }[]
 }
 
-/** Prints the status. It fails if anything is unknown, or if a topic is parked. */
+/** Prints the status. It fails if anything is unknown, or if a copy differs from its source. */
 export function mirrorStatus(flags: RouteFlags): Promise<number> {
   return withRoute(flags, 'reads', async (route, timeoutMs) => {
     await checkNames(route, flags, timeoutMs)
     const { topics: selected, failures: unreadable } = await selectTopics(route, flags, timeoutMs)
     const partitions = await readPartitions(route, selected, timeoutMs)
-    const parked = [...unreadable, ...parkingFailures(selected, partitions)]
-    const parkedNames = new Set(parked.map(({ topic }) => topic))
+    const parked = new Map(parkingFailures(selected, partitions).map((failure) => [failure.topic, failure]))
     const topics = (await topicStatuses(route, selected, partitions, timeoutMs)).map((status) => ({
       ...status,
-      parked: parkedNames.has(status.topic),
+      parked: parked.has(status.topic),
+      reason: parked.get(status.topic)?.message ?? null,
     }))
-    const failures = [...parked.map((failure) => withAdvice(failure, flags)), ...topics.flatMap(unknownLag)].sort(
-      (a, b) => b.exitCode - a.exitCode,
-    )
+    const findings = topics.flatMap((status) => findingOf(status, parked.get(status.topic), flags) ?? [])
+    const failures = [
+      ...unreadable.map((failure) => withAdvice(failure, flags)),
+      ...findings.filter(({ exitCode }) => exitCode !== exit.ok).sort((a, b) => b.exitCode - a.exitCode),
+    ]
     const groups = await readGroupStates(route, partitions, timeoutMs).catch((error: unknown) => {
       const failure = failureOf(error)
       failures.push(failure.with({ message: `the groups are unknown: ${failure.message}` }))
@@ -75,6 +79,7 @@ export function mirrorStatus(flags: RouteFlags): Promise<number> {
       for (const open of openTransactions)
         print(`A transaction is open in ${partitionName(open)}, from offset ${open.offset} on.`)
     }
+    for (const finding of findings) if (finding.exitCode === exit.ok) say(warningText(finding))
     for (const failure of failures) sayFailure(failure, flags)
     return failures[0]?.exitCode ?? exit.ok
   })
@@ -105,7 +110,7 @@ async function topicStatuses(
   selected: readonly SelectedTopic[],
   partitions: readonly PartitionProgress[],
   timeoutMs: number,
-): Promise<readonly Omit<TopicStatus, 'parked'>[]> {
+): Promise<readonly Omit<TopicStatus, 'parked' | 'reason'>[]> {
   const names = selected.map(({ name }) => name)
   const [sourceSizes, targetSizes] = await Promise.all([
     topicSizes(source, names, timeoutMs),
@@ -159,10 +164,22 @@ function parkingFailures(
   })
 }
 
-function unknownLag({ topic, lag, parked }: TopicStatus): readonly Failure[] {
-  if (lag !== null || parked) return []
+/** Returns the reason why a topic needs attention, if there is one. Exit code 0 makes it a warning. */
+function findingOf(status: TopicStatus, parked: TopicFailure | undefined, flags: RouteFlags): Failure | undefined {
+  const exitCode = exitCodeOf(status, parked)
+  if (parked !== undefined) return new Failure(exitCode, parked.message, { advice: withAdvice(parked, flags).advice })
+  if (exitCode === exit.ok) return undefined
+  if (exitCode === exit.conflict)
+    return new Failure(exitCode, `topic "${status.topic}" has grown in the source after its cutover.`)
   const advice = 'A leader does not respond, or the target has no position that fits the source.'
-  return [new Failure(exit.unreachable, `the lag of topic "${topic}" is unknown.`, { advice })]
+  return new Failure(exitCode, `the lag of topic "${status.topic}" is unknown.`, { advice })
+}
+
+/** The exit code describes the copy, not the mirror: a parked topic that is only behind counts like any other lag. */
+function exitCodeOf({ state, lag }: TopicStatus, parked: TopicFailure | undefined): number {
+  if (state === 'foreign') return exit.conflict
+  if (lag === null) return exit.unreachable
+  return (state === 'cut-over' ? lag > 0 : parked?.remedy === 'reset') ? exit.conflict : exit.ok
 }
 
 function printTables(topics: readonly TopicStatus[], groups: readonly GroupState[]): void {
