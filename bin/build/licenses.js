@@ -5,6 +5,7 @@ import { join } from 'node:path'
 /** License files of third-party code that a package includes. */
 const within = {
   'classic-level': ['deps/leveldb/leveldb-1.20/LICENSE', 'deps/snappy/snappy/COPYING'],
+  'node-rsa': ['README.md'],
 }
 
 /** Returns the license texts of the packages that the bundled `files` belong to. */

@@ -86,7 +86,13 @@ export async function rangesFrom(
 }
 
 /** Ends each range before `end`, which may leave the range empty. Throws ResponseError and ClientError. */
-export async function rangesUntil(cluster: Cluster, ranges: readonly Range[], end: Start, timeoutMs: Millis, isolation?: Isolation): Promise<readonly Range[]> {
+export async function rangesUntil(
+  cluster: Cluster,
+  ranges: readonly Range[],
+  end: Start,
+  timeoutMs: Millis,
+  isolation?: Isolation,
+): Promise<readonly Range[]> {
   const rests = await rangesFrom(cluster, ranges, end, timeoutMs, isolation)
   return ranges.map((range, index) => ({ ...range, to: rests[index]?.from ?? range.to }))
 }

@@ -21,7 +21,8 @@ export class PlainCodec {
     this.#schema = parseCached(source) as ProtobufSchema
     const names = this.#schema.file.messages.map(({ typeName }) => typeName)
     // The bytes of one message often decode as another without an error, so the codec does not guess.
-    if (message === undefined && names.length > 1) throw new ValueError(`Choose one of the messages ${names.join(', ')}.`)
+    if (message === undefined && names.length > 1)
+      throw new ValueError(`Choose one of the messages ${names.join(', ')}.`)
     this.#message = this.#schema.message(message)
     this.id = this.#message.typeName
   }

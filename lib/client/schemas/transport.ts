@@ -136,7 +136,12 @@ export function urlTransport(text: string, timeoutMs: Millis, send?: HttpSend): 
   return async ({ method, path, body: bytes }) => {
     const body = method === 'GET' ? null : bytes?.toString() || null
     try {
-      const response = await (send ?? fetch)(base + path, { method, headers, body, signal: AbortSignal.timeout(timeoutMs) })
+      const response = await (send ?? fetch)(base + path, {
+        method,
+        headers,
+        body,
+        signal: AbortSignal.timeout(timeoutMs),
+      })
       return { status: response.status, body: await response.text() }
     } catch (error) {
       const reason = messageOf(error instanceof Error && error.cause !== undefined ? error.cause : error)

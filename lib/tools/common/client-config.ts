@@ -40,7 +40,10 @@ function saslOptions(value: Values): SaslOptions {
   const mechanism = value('sasl.mechanism') ?? value('sasl.mechanisms') ?? 'GSSAPI'
   if (mechanism === 'OAUTHBEARER') return oauthOptions(value)
   if (mechanism !== 'PLAIN' && mechanism !== 'SCRAM-SHA-256' && mechanism !== 'SCRAM-SHA-512')
-    throw usageFailure(`sasl.mechanism=${mechanism} is not supported.`, 'Use SCRAM-SHA-512, SCRAM-SHA-256, PLAIN or OAUTHBEARER.')
+    throw usageFailure(
+      `sasl.mechanism=${mechanism} is not supported.`,
+      'Use SCRAM-SHA-512, SCRAM-SHA-256, PLAIN or OAUTHBEARER.',
+    )
   const options = clientJaasOptions(value('sasl.jaas.config') ?? '')
   const [username, password] = ['username', 'password'].map((key) => options.get(key) ?? value(`sasl.${key}`))
   if (username === undefined || password === undefined)

@@ -12,7 +12,8 @@ export type ClientProperties = Readonly<Record<string, string>>
 export type Values = (key: string) => string | undefined
 
 /** A line that only librdkafka understands. Its files have no escapes, so a backslash belongs to the value. */
-const literalLine = /^[ \t]*(sasl\.(?:username|password|oauthbearer\.client\.secret)|ssl\.(?:ca|certificate|key)\.location)[ \t]*=[ \t]*(.*)$/gm
+const literalLine =
+  /^[ \t]*(sasl\.(?:username|password|oauthbearer\.client\.secret)|ssl\.(?:ca|certificate|key)\.location)[ \t]*=[ \t]*(.*)$/gm
 
 /** The contents of the pipes that were read, such as `<(command)`, because a second read would find them empty. */
 const pipes = new Map<string, Buffer>()

@@ -11,10 +11,14 @@ export function senderWith(properties: ClientProperties): HttpSend {
   let loading: Promise<RequestOptions> | undefined
   return async (url, { body, ...options }) => {
     if (!hasTls || !/^https:/i.test(url)) return fetch(url, { ...options, body })
-    loading ??= withPemStores(properties).then((all) => withOrderedChain(tlsOptions((key) => all[key])) as RequestOptions)
+    loading ??= withPemStores(properties).then(
+      (all) => withOrderedChain(tlsOptions((key) => all[key])) as RequestOptions,
+    )
     const [tls, { request }] = await Promise.all([loading, import('node:https')])
     return new Promise((resolve, reject) => {
-      request(url, { ...tls, ...options }, (response) => resolve({ status: response.statusCode ?? 0, text: () => text(response) }))
+      request(url, { ...tls, ...options }, (response) =>
+        resolve({ status: response.statusCode ?? 0, text: () => text(response) }),
+      )
         .on('error', reject)
         .end(body ?? undefined)
     })

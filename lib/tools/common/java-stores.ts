@@ -37,7 +37,11 @@ export function keystoreProperties(store: Store): ClientProperties {
   })
 }
 
-function withEntries(store: Store, passwords: string, use: (entries: readonly Entry[]) => ClientProperties): ClientProperties {
+function withEntries(
+  store: Store,
+  passwords: string,
+  use: (entries: readonly Entry[]) => ClientProperties,
+): ClientProperties {
   const { path, bytes } = store
   try {
     if (bytes.toString('hex', 0, 4) === 'feedfeed') return use(jksEntries(store))
@@ -53,7 +57,9 @@ function withEntries(store: Store, passwords: string, use: (entries: readonly En
 
 function jksEntries({ bytes, password, keyPassword = password }: Store): readonly Entry[] {
   return jks.parseJks(bytes, password).map((entry) => ({
-    certificates: ('chain' in entry ? entry.chain : [entry.cert]).map(({ value }) => new X509Certificate(value).toString()),
+    certificates: ('chain' in entry ? entry.chain : [entry.cert]).map(({ value }) =>
+      new X509Certificate(value).toString(),
+    ),
     key: 'chain' in entry ? () => jks.decrypt(entry.protectedPrivateKey, keyPassword) : undefined,
   }))
 }
@@ -64,10 +70,13 @@ function pkcs12Entry({ bytes, password }: Store): Entry {
   const bagsOf = (...types: readonly string[]): readonly forge.pkcs12.Bag[] =>
     safeContents.flatMap(({ safeBags }) => safeBags).filter((bag) => types.some((type) => pki.oids[type] === bag.type))
   // The library parses only RSA, and leaves other keys and certificates as ASN.1.
-  const unparsed = (type: string, bag: forge.pkcs12.Bag): string => pem.encode({ type, body: asn1.toDer(bag.asn1).getBytes() })
+  const unparsed = (type: string, bag: forge.pkcs12.Bag): string =>
+    pem.encode({ type, body: asn1.toDer(bag.asn1).getBytes() })
   const [keyBag] = bagsOf('pkcs8ShroudedKeyBag', 'keyBag')
   return {
-    certificates: bagsOf('certBag').map((bag) => (bag.cert ? pki.certificateToPem(bag.cert) : unparsed('CERTIFICATE', bag))),
+    certificates: bagsOf('certBag').map((bag) =>
+      bag.cert ? pki.certificateToPem(bag.cert) : unparsed('CERTIFICATE', bag),
+    ),
     key: keyBag && (() => (keyBag.key ? pki.privateKeyToPem(keyBag.key) : unparsed('PRIVATE KEY', keyBag))),
   }
 }

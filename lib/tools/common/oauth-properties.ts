@@ -13,7 +13,10 @@ type OauthOptions = Extract<SaslOptions, { mechanism: 'OAUTHBEARER' }>
 export function oauthOptions(value: Values): OauthOptions {
   const jaas = Object.fromEntries(clientJaasOptions(value('sasl.jaas.config') ?? ''))
   const own: Values = (key) => value(`sasl.oauthbearer.${key}`)
-  const listed = Array.from((own('extensions') ?? '').matchAll(/(\w+)=([^,]*)/g), ([, key = '', text = '']) => [key, text] as const)
+  const listed = Array.from(
+    (own('extensions') ?? '').matchAll(/(\w+)=([^,]*)/g),
+    ([, key = '', text = '']) => [key, text] as const,
+  )
   const extensions = { ...Object.fromEntries(listed), ...underPrefix(jaas, 'extension_') }
   return { mechanism: 'OAUTHBEARER', token: providerOf(own, jaas), extensions }
 }

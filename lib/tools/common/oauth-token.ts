@@ -31,7 +31,10 @@ export function tokenProvider(grant: Grant, send: HttpSend): () => Promise<strin
   return () => (token = token !== undefined && Date.now() < renewAt ? token : renew())
 }
 
-async function requestToken({ url, id, secret, scope }: Grant, send: HttpSend): Promise<{ token: string; seconds: number }> {
+async function requestToken(
+  { url, id, secret, scope }: Grant,
+  send: HttpSend,
+): Promise<{ token: string; seconds: number }> {
   const { origin, pathname, search } = new URL(url)
   const response = await send(origin + pathname + search, {
     method: 'POST',
@@ -49,7 +52,9 @@ async function requestToken({ url, id, secret, scope }: Grant, send: HttpSend): 
   if (response.status < 300 && typeof token === 'string') return { token, seconds: Number(seconds) || 0 }
   // Only the error code is quoted, because a description may repeat the secret.
   const code = typeof error === 'string' && /^[a-z_]+$/.test(error) ? ` (${error})` : ''
-  throw new Error(`the token endpoint at ${origin} responded with status ${response.status}${code}, and without a token`)
+  throw new Error(
+    `the token endpoint at ${origin} responded with status ${response.status}${code}, and without a token`,
+  )
 }
 
 function fieldsOf(json: string): Readonly<Record<string, unknown>> {

@@ -12,7 +12,10 @@ const isPem = (bytes: Buffer): boolean => bytes.includes('-----BEGIN ')
 /** Adds the contents of the stores that Node.js cannot read as inline PEM. Throws Failure. */
 export async function withPemStores(properties: ClientProperties): Promise<ClientProperties> {
   const result = { ...properties }
-  for (const [store, inline] of [['truststore', 'certificates'], ['keystore', 'key']]) {
+  for (const [store, inline] of [
+    ['truststore', 'certificates'],
+    ['keystore', 'key'],
+  ]) {
     const path = properties[`ssl.${store}.location`]
     if (!path || properties[`ssl.${store}.${inline}`] !== undefined) continue
     const [password, keyPassword] = [properties[`ssl.${store}.password`], properties['ssl.key.password']]
@@ -45,8 +48,7 @@ export function withOrderedChain(ssl: TlsOptions): TlsOptions {
 export function tlsOptions(value: Values): TlsOptions {
   const trusted = value('ssl.truststore.location')
   const ca =
-    value('ssl.truststore.certificates') ??
-    (trusted === undefined ? librdkafkaAuthorities(value) : pem(trusted))
+    value('ssl.truststore.certificates') ?? (trusted === undefined ? librdkafkaAuthorities(value) : pem(trusted))
   const passphrase = value('ssl.key.password') ?? value('ssl.keystore.password')
   return {
     ...(ca === undefined ? {} : { ca: normalizePem(ca) }),

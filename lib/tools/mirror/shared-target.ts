@@ -15,7 +15,10 @@ export async function toleratesOtherRecords(route: Route, { topic }: NamedPartit
   const groups = await offsetsByGroup(route.source, new Set([topic]), timeoutMs)
   return groups
     .filter(({ offsets, error }) => offsets.length > 0 || error !== undefined)
-    .every(({ groupId, offsets }) => !offsets.some(isMirrorOffset) && (isOwnGroup(route, groupId) || !route.translates(groupId)))
+    .every(
+      ({ groupId, offsets }) =>
+        !offsets.some(isMirrorOffset) && (isOwnGroup(route, groupId) || !route.translates(groupId)),
+    )
 }
 
 /**
@@ -24,7 +27,12 @@ export async function toleratesOtherRecords(route: Route, { topic }: NamedPartit
  */
 export async function isFilledByOtherSources(route: Route, from: NamedPartition): Promise<boolean> {
   const { id } = await route.source.topic(from.topic)
-  const groups = await offsetsByGroup(route.target, new Set([inTarget(route, from).topic]), timeoutMs, (groupId) => !isOwnGroup(route, groupId))
+  const groups = await offsetsByGroup(
+    route.target,
+    new Set([inTarget(route, from).topic]),
+    timeoutMs,
+    (groupId) => !isOwnGroup(route, groupId),
+  )
   const sources = groups
     .flatMap(({ offsets }) => offsets.filter(({ partition }) => partition === from.partition).map(parsePosition))
     .filter(({ offsets, topicId }) => offsets !== undefined && topicId !== zeroUuid)

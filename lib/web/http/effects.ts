@@ -11,7 +11,14 @@ const consumer = '/consumers/:group/instances/:instance'
 export const routeEffects: Readonly<Record<'reads' | 'changes', readonly string[]>> = {
   reads: [
     ...under('GET /', 'metrics', 'brokers', 'topics'),
-    ...under('GET /topics/:topic', '', '/records', '/partitions', '/partitions/:partition', '/partitions/:partition/offsets'),
+    ...under(
+      'GET /topics/:topic',
+      '',
+      '/records',
+      '/partitions',
+      '/partitions/:partition',
+      '/partitions/:partition/offsets',
+    ),
     ...under('GET /api/', 'session', 'live', 'cluster', 'health', 'quarantine', 'forks', 'traffic', 'topics', 'usage'),
     ...under('GET /api/', 'groups', 'groups/:group', 'groups/:group/explanation', 'lags', 'lags/history'),
     ...under('GET /api/', 'configs/:type/:name', 'reassignments', 'rebalance', 'transactions', 'connectors'),
@@ -51,5 +58,9 @@ export function onlyReads(cluster: ConsoleCluster): MiddlewareHandler {
 
 /** Returns the response to a change in the read-only mode. */
 export function readOnlyFailure({ name }: ConsoleCluster): HttpFailure {
-  return new HttpFailure(403, 'READ_ONLY', `Cluster "${name}" is read-only on this server, and this request can change it.`)
+  return new HttpFailure(
+    403,
+    'READ_ONLY',
+    `Cluster "${name}" is read-only on this server, and this request can change it.`,
+  )
 }

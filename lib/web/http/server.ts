@@ -21,11 +21,17 @@ export class HttpServer {
   readonly #apis: (Api | Sessions)[] = []
 
   /** Serves each cluster under its path, and the first cluster also at the root. */
-  constructor(options: HttpOptions, deps: HttpDeps, limits?: ConstructorParameters<typeof AppServer>[3], others: readonly Site[] = []) {
+  constructor(
+    options: HttpOptions,
+    deps: HttpDeps,
+    limits?: ConstructorParameters<typeof AppServer>[3],
+    others: readonly Site[] = [],
+  ) {
     const memory = deps.memory ?? standaloneMemory(deps.clock)
     const root = this.#appOf(options, { ...deps, memory })
     const apps = new Map([[options.console?.current.path, root]])
-    for (const site of others) apps.set(site.options.console?.current.path, this.#appOf(site.options, { ...site.deps, memory }))
+    for (const site of others)
+      apps.set(site.options.console?.current.path, this.#appOf(site.options, { ...site.deps, memory }))
     const withoutRoutes = createApp(options, deps.logger)
     const fetch: Hono['fetch'] = (request, env) => {
       const [, origin, prefix, rest] = /^(\w+:\/\/[^/]+)(\/clusters\/[^/?]+)\/?(.*)$/.exec(request.url) ?? []

@@ -4,7 +4,8 @@ import type { ConsoleSettings } from '../http/types.ts'
 const encoded = typeof document === 'undefined' ? undefined : document.body.dataset['console']
 
 /** Undefined if a node serves the page. */
-export const consoleSettings = encoded === undefined ? undefined : (JSON.parse(decodeURIComponent(encoded)) as ConsoleSettings)
+export const consoleSettings =
+  encoded === undefined ? undefined : (JSON.parse(decodeURIComponent(encoded)) as ConsoleSettings)
 
 /** The prefix of all requests. It names the profile, so an old tab cannot reach another cluster on the same port. */
 export const clusterPath: string = consoleSettings?.current.path ?? ''

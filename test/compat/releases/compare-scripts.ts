@@ -7,7 +7,11 @@ export async function compareScripts(programs: ReadonlyMap<string, string>): Pro
   const failures: number[] = []
   for (const [build, program] of programs) {
     const results = await playScripts(async (words, { env, ...options }) => {
-      const { status, stdout } = spawnSync(process.execPath, [program, ...words], { ...options, env: { ...process.env, ...env }, encoding: 'utf8' })
+      const { status, stdout } = spawnSync(process.execPath, [program, ...words], {
+        ...options,
+        env: { ...process.env, ...env },
+        encoding: 'utf8',
+      })
       return { code: status, stdout }
     })
     const different = results.filter(({ actual, expected }) => actual !== expected)

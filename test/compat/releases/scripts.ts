@@ -21,10 +21,14 @@ interface Step {
   readonly awaits?: RegExp
 }
 
-const mirror = (name: string): string => `mirror --from $A --to $B --topics ${name} --rename ${name}=all --group mirror-${name} -e`
+const mirror = (name: string): string =>
+  `mirror --from $A --to $B --topics ${name} --rename ${name}=all --group mirror-${name} -e`
 const nodesOf = (kind: string) => (stdout: string) =>
   JSON.parse(stdout).findings.flatMap((finding) => (finding.kind === kind ? finding.nodes : []))
-const states = (stdout: string) => JSON.parse(stdout).nodes.map(({ state }) => state).join()
+const states = (stdout: string) =>
+  JSON.parse(stdout)
+    .nodes.map(({ state }) => state)
+    .join()
 
 /** The scripts, which run in this order on the same clusters. */
 const scripts: Readonly<Record<string, readonly Step[]>> = {
@@ -32,7 +36,11 @@ const scripts: Readonly<Record<string, readonly Step[]>> = {
     { line: 'topic create eu us app.events app-events tmp-1 old -p 1' },
     { line: 'topic create eu', code: 6 },
     { line: 'topic describe missing', code: 5 },
-    { line: 'kafka-topics.sh --describe --topic app.events --json', pick: (out) => out.match(/app.events/g), value: ['app.events'] },
+    {
+      line: 'kafka-topics.sh --describe --topic app.events --json',
+      pick: (out) => out.match(/app.events/g),
+      value: ['app.events'],
+    },
     { line: 'topic delete tmp-* --yes' },
     { line: 'topic delete old -b $A --dir missing --json', pick: JSON.parse, value: { deleted: ['old'], errors: [] } },
   ],
@@ -56,7 +64,13 @@ const scripts: Readonly<Record<string, readonly Step[]>> = {
     { line: 'status --json', code: 3, pick: nodesOf('dead'), value: [3] },
     { line: 'consume us -e', value: '3\n' },
     { line: 'chaos kill 2' },
-    { line: 'status --json', awaits: /"quorum":null.*"state":"running"/, code: 3, pick: states, value: 'running,dead,dead' },
+    {
+      line: 'status --json',
+      awaits: /"quorum":null.*"state":"running"/,
+      code: 3,
+      pick: states,
+      value: 'running,dead,dead',
+    },
   ],
 }
 
@@ -66,7 +80,8 @@ export async function playScripts(run: Run): Promise<readonly { name: string; ex
   const env = { SAMSA_PROFILES_FILE: join(cwd, 'profiles.json'), SAMSA_BOOTSTRAP: '', SAMSA_DIR: '', SAMSA_PROFILE: '' }
   const samsa = (line: string, input = '') => run(line.split(' '), { input, cwd, env })
   const small = '--set offsets.topic.num.partitions=1 --set transaction.state.log.num.partitions=1'
-  const up = async (flags: string): Promise<string> => JSON.parse((await samsa(`up --port 0 --timeout 120 --json ${small} ${flags}`)).stdout).bootstrap
+  const up = async (flags: string): Promise<string> =>
+    JSON.parse((await samsa(`up --port 0 --timeout 120 --json ${small} ${flags}`)).stdout).bootstrap
   const results = []
   try {
     const addresses = { $A: await up('--nodes 3'), $B: await up('--nodes 1 --dir other') }
@@ -77,8 +92,15 @@ export async function playScripts(run: Run): Promise<readonly { name: string; ex
           const attempt = await samsa(line.replaceAll(/\$[AB]/g, (name) => addresses[name]) + timeout, input)
           return awaits.test(attempt.stdout) ? attempt : undefined
         })
-        const actual = { code: result.code, value: value === undefined ? undefined : result.stdout && pick(result.stdout) }
-        results.push({ name: `${script}: ${line}`, expected: JSON.stringify({ code, value }), actual: JSON.stringify(actual) })
+        const actual = {
+          code: result.code,
+          value: value === undefined ? undefined : result.stdout && pick(result.stdout),
+        }
+        results.push({
+          name: `${script}: ${line}`,
+          expected: JSON.stringify({ code, value }),
+          actual: JSON.stringify(actual),
+        })
       }
     return results
   } finally {

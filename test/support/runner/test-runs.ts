@@ -106,7 +106,7 @@ async function execute({
         SAMSA_VIOLATIONS_FILE: violationsPath,
         // No test may reach a cluster in the developer's own profiles.
         SAMSA_PROFILE: undefined,
-        SAMSA_PROFILES_FILE: 'dist-test/no-profiles.json',
+        SAMSA_PROFILES_FILE: resolve('dist-test/no-profiles.json'),
         ...(variation && { SEED: String(variation.seed), ROUNDS_FACTOR: String(variation.factor) }),
         TAP_TIMEOUT: String(limitSeconds),
         NPM_CA_CERTS: certificates,

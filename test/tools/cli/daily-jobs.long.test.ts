@@ -39,21 +39,33 @@ t.test('reads and deletes up to an offset or a time', async (t) => {
 t.test('encodes CSV rows as plain Protobuf, and decodes them', async (t) => {
   await mkdir(join(cwd, 'shop'))
   await writeFile(join(cwd, 'shop/b.proto'), 'syntax = "proto3"; message B {}')
-  await writeFile(join(cwd, 'shop/a.proto'), 'syntax = "proto3"; import "shop/b.proto"; message Other { B b = 1; } message A { int32 a = 1; }')
+  await writeFile(
+    join(cwd, 'shop/a.proto'),
+    'syntax = "proto3"; import "shop/b.proto"; message Other { B b = 1; } message A { int32 a = 1; }',
+  )
   const proto = '--proto shop/a.proto --message A'
   await output(`produce plain --input csv --key-field a ${proto}`, '\uFEFFa\r\n150\r\n')
   // These are the bytes of the first example in Protobuf's encoding guide.
   t.strictSame(JSON.parse(await output('consume plain -e --json')).value, { base64: 'CJYB' })
   await output('produce plain', 'wrong')
-  assertMatch(t, await run(`consume plain -e -k = ${proto}`), { stdout: '150={"a":150}\n=wrong\n', stderr: /offset 1, is left as raw bytes/ })
+  assertMatch(t, await run(`consume plain -e -k = ${proto}`), {
+    stdout: '150={"a":150}\n=wrong\n',
+    stderr: /offset 1, is left as raw bytes/,
+  })
   assertMatch(t, await run('consume plain -e --proto shop/a.proto'), { code: 2, stderr: /messages Other, A/ })
 })
 
 t.test("accepts the flags of Kafka's tools", async (t) => {
-  await output('kafka-console-producer.sh --topic keyed --property parse.key=true --property key.separator=: --property null.marker=-', 'k:v\nl:-\n')
+  await output(
+    'kafka-console-producer.sh --topic keyed --property parse.key=true --property key.separator=: --property null.marker=-',
+    'k:v\nl:-\n',
+  )
   const consumer = 'kafka-console-consumer.sh --topic keyed --isolation-level read_committed'
   const prints = ['key', 'offset', 'headers'].map((part) => `--property print.${part}=true`).join(' ')
-  t.equal(await output(`${consumer} --from-beginning --max-messages 2 --consumer-property group.id=g ${prints}`), 'Offset:0\tNO_HEADERS\tk\tv\nOffset:1\tNO_HEADERS\tl\tnull\n')
+  t.equal(
+    await output(`${consumer} --from-beginning --max-messages 2 --consumer-property group.id=g ${prints}`),
+    'Offset:0\tNO_HEADERS\tk\tv\nOffset:1\tNO_HEADERS\tl\tnull\n',
+  )
   for (const group of ['', ' --group g']) t.equal(await output(`${consumer} --timeout-ms 100${group}`), '')
   assertMatch(t, await run(`${consumer} --property print.epoch=true`), { code: 2, stderr: /print.epoch is not/ })
   t.equal(await output('kafka-topics.sh --list --exclude-internal'), 'copy\ndays\nkeyed\nplain\n')
@@ -64,5 +76,6 @@ t.test("accepts the flags of Kafka's tools", async (t) => {
 
 t.test('points to the command that was meant', async (t) => {
   for (const line of ['health', 'cluster health']) assertMatch(t, await run(line), { code: 2, stderr: /samsa status/ })
-  for (const line of ['restart 2', 'stop 2', 'node stop 2']) assertMatch(t, await run(line), { code: 2, stderr: /chaos stop/ })
+  for (const line of ['restart 2', 'stop 2', 'node stop 2'])
+    assertMatch(t, await run(line), { code: 2, stderr: /chaos stop/ })
 })

@@ -31,10 +31,15 @@ for (const [name, text] of Object.entries({
 await output(`profile create dev -b ${dev.bootstrap}`)
 await output('profile create prod --command-config prod --read-only')
 await output(`schema register users user.avsc -b ${prod.bootstrap}`)
-await output(`produce payments --schema cents.avsc -b ${prod.bootstrap} --command-config prod`, '{"cents":1999}\n{"cents":5}')
+await output(
+  `produce payments --schema cents.avsc -b ${prod.bootstrap} --command-config prod`,
+  '{"cents":1999}\n{"cents":5}',
+)
 await output(`group reset payments --topic payments --to-earliest --execute -b ${prod.bootstrap}`)
 await output('produce plain --proto a.proto --profile dev', '{"amount":150}')
-const server = await startChild(process.execPath, [program, ...'ui --profile dev --profile prod --json'.split(' ')], { env: { ...process.env, ...env } })
+const server = await startChild(process.execPath, [program, ...'ui --profile dev --profile prod --json'.split(' ')], {
+  env: { ...process.env, ...env },
+})
 t.teardown(async () => {
   server.process.kill()
   await Promise.all([server.ended, dev.stop(), prod.stop(), removeFolder(cwd)])
@@ -51,14 +56,26 @@ t.test('every route declares its effect', async (t) => {
 t.test('no route changes a read-only cluster, or reveals its credentials', async (t) => {
   const state = async () => {
     const texts = []
-    for (const line of ['topic describe --json', 'topic list --internal -q', 'group list -q', 'schema list --json', 'consume __consumer_offsets -e -f .'])
+    for (const line of [
+      'topic describe --json',
+      'topic list --internal -q',
+      'group list -q',
+      'schema list --json',
+      'consume __consumer_offsets -e -f .',
+    ])
       texts.push(await output(`${line} --profile prod`))
     return texts
   }
   const before = await state()
   const registry = {
     reads: ['GET /', 'GET /subjects', 'POST /subjects/:subject', 'POST /compatibility/subjects/:subject/versions/1'],
-    changes: ['POST /subjects/:subject/versions', 'DELETE /subjects/:subject', 'PUT /config', 'PUT /mode', 'POST /v1/takeover'],
+    changes: [
+      'POST /subjects/:subject/versions',
+      'DELETE /subjects/:subject',
+      'PUT /config',
+      'PUT /mode',
+      'POST /v1/takeover',
+    ],
   }
   for (const name of ['payments', 'missing'])
     for (const effect of ['reads', 'changes'])
@@ -96,30 +113,34 @@ t.test('asks for --profile before it shares the credentials of the current profi
 })
 
 const chromium = findChromium()
-t.test('the web UI uses a .proto file, and switches clusters', { skip: !chromium && 'there is no Chromium' }, async (t) => {
-  const browser = await startChromium(chromium)
-  t.teardown(() => browser.close())
-  const page = await browser.newPage()
-  page.setDefaultTimeout(120_000)
-  await page.goto(`${url}/#/topics/plain`)
-  await page.getByText('Filter, columns, download').click()
-  await page.getByLabel('Decode with a .proto file').setInputFiles(join(cwd, 'a.proto'))
-  await page.getByText('{"amount":150}').waitFor()
-  await page.getByRole('button', { name: 'Send a record' }).click()
-  await page.locator('textarea[name=value]').fill('{"amount":7}')
-  await page.getByRole('button', { name: 'Send', exact: true }).click()
-  await page.getByText('Stored in partition 0').waitFor()
-  t.equal(await output('consume plain -e --from 1 --profile dev'), '\x08\x07\n')
-  await page.keyboard.press('Escape')
-  await page.getByRole('combobox', { name: 'Cluster' }).selectOption('prod')
-  await page.getByRole('link', { name: 'payments' }).click()
-  await page.getByText('{"cents":5}').waitFor()
-  await page.getByLabel('Until').fill('1')
-  await page.keyboard.press('Enter')
-  await page.getByText('{"cents":5}').waitFor({ state: 'detached' })
-  await page.getByText('{"cents":1999}').waitFor()
-  t.equal(await page.getByRole('button', { name: /Send a record|Topic actions/ }).count(), 0)
-  await navigate(page, 'Schemas')
-  await page.getByRole('link', { name: 'payments-value' }).waitFor()
-  t.match(await page.title(), /– prod$/)
-})
+t.test(
+  'the web UI uses a .proto file, and switches clusters',
+  { skip: !chromium && 'there is no Chromium' },
+  async (t) => {
+    const browser = await startChromium(chromium)
+    t.teardown(() => browser.close())
+    const page = await browser.newPage()
+    page.setDefaultTimeout(120_000)
+    await page.goto(`${url}/#/topics/plain`)
+    await page.getByText('Filter, columns, download').click()
+    await page.getByLabel('Decode with a .proto file').setInputFiles(join(cwd, 'a.proto'))
+    await page.getByText('{"amount":150}').waitFor()
+    await page.getByRole('button', { name: 'Send a record' }).click()
+    await page.locator('textarea[name=value]').fill('{"amount":7}')
+    await page.getByRole('button', { name: 'Send', exact: true }).click()
+    await page.getByText('Stored in partition 0').waitFor()
+    t.equal(await output('consume plain -e --from 1 --profile dev'), '\x08\x07\n')
+    await page.keyboard.press('Escape')
+    await page.getByRole('combobox', { name: 'Cluster' }).selectOption('prod')
+    await page.getByRole('link', { name: 'payments' }).click()
+    await page.getByText('{"cents":5}').waitFor()
+    await page.getByLabel('Until').fill('1')
+    await page.keyboard.press('Enter')
+    await page.getByText('{"cents":5}').waitFor({ state: 'detached' })
+    await page.getByText('{"cents":1999}').waitFor()
+    t.equal(await page.getByRole('button', { name: /Send a record|Topic actions/ }).count(), 0)
+    await navigate(page, 'Schemas')
+    await page.getByRole('link', { name: 'payments-value' }).waitFor()
+    t.match(await page.title(), /– prod$/)
+  },
+)

@@ -79,7 +79,8 @@ function parseRecords(text: string, path: string, needsFields: boolean): readonl
     return jsonRecords(lines.map((line) => (isComment(line) ? '' : line)).join('\n'))
   const isTable = /^\.(csv|tsv|tab)$/i.test(extname(path)) || (needsFields && /[,;\t|]/.test(text))
   const warn = (note: string): void => say(`${path}: ${note}`)
-  const values = isTable && !isText ? readTable(text, warn).rows.map(({ json }) => json) : lines.filter((line) => line.trim() !== '')
+  const values =
+    isTable && !isText ? readTable(text, warn).rows.map(({ json }) => json) : lines.filter((line) => line.trim() !== '')
   return values.map((value) => ({ value: Buffer.from(value) }))
 }
 

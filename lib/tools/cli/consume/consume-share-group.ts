@@ -80,7 +80,8 @@ function checkFlags(groupId: string, flags: ConsumeFlags): void {
   if (groupId === '') throw usageFailure('--share-group is empty.', 'Specify a group name.')
   if (flags.group !== undefined || flags.groupProtocol !== undefined || flags.instance !== undefined)
     throw usageFailure('--share-group cannot be used together with --group, --group-protocol or --instance.')
-  if (flags.timeoutMs !== undefined) throw usageFailure('--timeout-ms does not work with --share-group.', 'Use --exit-at-end.')
+  if (flags.timeoutMs !== undefined)
+    throw usageFailure('--timeout-ms does not work with --share-group.', 'Use --exit-at-end.')
   if (isolationOf(flags) !== 'readCommitted')
     throw usageFailure(
       '--isolation does not work with --share-group.',

@@ -5,7 +5,14 @@ import type { Isolation } from '../../../client/admin/offsets.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { Fetcher } from '../../../client/consumer/fetcher.ts'
 import { truncationText } from '../../../client/consumer/consumer-options.ts'
-import { parseStart, type Range, rangesFrom, rangesUntil, type Start, wholeRanges } from '../../../client/consumer/ranges.ts'
+import {
+  parseStart,
+  type Range,
+  rangesFrom,
+  rangesUntil,
+  type Start,
+  wholeRanges,
+} from '../../../client/consumer/ranges.ts'
 import { withOperation } from '../../../client/errors.ts'
 import type { NamedPartition } from '../../../client/topic-partition.ts'
 import { withCluster } from '../shared/with-cluster.ts'
@@ -131,7 +138,11 @@ async function copy(
 }
 
 /** Returns the next chunk, and flushes the output first if no chunk is ready. */
-async function nextOrFlush(consumer: Fetcher, out: ByteOutput, idleMs: number | undefined): ReturnType<Fetcher['next']> {
+async function nextOrFlush(
+  consumer: Fetcher,
+  out: ByteOutput,
+  idleMs: number | undefined,
+): ReturnType<Fetcher['next']> {
   const next = consumer.next()
   let ready = false
   void next.then(

@@ -3,7 +3,6 @@ import type { Cluster } from '../../../client/cluster.ts'
 import { usageFailure } from '../../common/failure.ts'
 import { type ChunkDecoder, chunkDecoder, withRawFallback } from '../shared/record-decoding.ts'
 import type { ConsumeFlags } from './flags.ts'
-import { registryUrl } from '../shared/registry-flags.ts'
 import { say } from '../shared/output.ts'
 import type { RecordWriter } from '../shared/record-format.ts'
 import { visible } from '../../common/visible-text.ts'
@@ -12,7 +11,7 @@ import { visible } from '../../common/visible-text.ts'
 export function decoderFor(cluster: Cluster, flags: ConsumeFlags, timeoutMs: number): ChunkDecoder | undefined {
   const isRequested = flags.decode === true || flags.registry !== undefined
   if (isRequested && flags.raw === true) throw usageFailure('--raw cannot be used with --decode or --registry.')
-  const decode = chunkDecoder(cluster, registryUrl(flags), timeoutMs)
+  const decode = chunkDecoder(cluster, flags.registry, timeoutMs)
   if (isRequested) return decode
   if (flags.raw === true || flags.json === true || !process.stdout.isTTY) return undefined
   // The user did not ask for decoding, so print the raw records if the registry is unavailable.
@@ -32,7 +31,9 @@ export async function withProtoFile(write: RecordWriter, { proto, message, raw }
     const record = codec.decode(stored)
     const { id, problem } = record.decodedValue ?? {}
     if (id === codec.id && problem !== undefined && ++failures <= maxWarnings) {
-      say(`samsa: the value at ${topic}/${partition}, offset ${record.offset}, is left as raw bytes. ${visible(problem)}`)
+      say(
+        `samsa: the value at ${topic}/${partition}, offset ${record.offset}, is left as raw bytes. ${visible(problem)}`,
+      )
       if (failures === maxWarnings) say('samsa: further values that cannot be decoded are not reported.')
     }
     return write(out, topic, partition, record)

@@ -28,7 +28,10 @@ export async function http(flags: HttpFlags): Promise<void> {
   const clusters = [selected, ...others].map(entryOf)
   const siteOf = async (target: Target): Promise<Site> => {
     const bootstrap = parseAddresses(target.addresses)
-    const client = await sharedCredentials(target, target === selected ? flags : { login: flags.login, profile: target.profile?.name })
+    const client = await sharedCredentials(
+      target,
+      target === selected ? flags : { login: flags.login, profile: target.profile?.name },
+    )
     const options = {
       bootstrap: () => bootstrap,
       allowedHosts: [...(flags.allowHost ?? []), flags.host],

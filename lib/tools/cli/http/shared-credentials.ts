@@ -17,10 +17,12 @@ export async function sharedCredentials(target: Target, flags: Flags): Promise<C
   const deps = { ...own, registry: (await registryOf({}, flags.registry)) ?? own.registry }
   // Report invalid registry settings now, instead of in the browser.
   deps.registry?.(0)
-  if (flags.login === true) return withReadOnlyRegistry(deps, "the permissions of the cluster's users do not apply to it")
+  if (flags.login === true)
+    return withReadOnlyRegistry(deps, "the permissions of the cluster's users do not apply to it")
   if ((flags.commandConfig ?? flags.profile) !== undefined) return deps
   const flag = target.profile === undefined ? '--command-config' : `--profile ${target.profile.name}`
-  const limited = flags.registry === undefined ? withReadOnlyRegistry(deps, `the server was started without ${flag}`) : deps
+  const limited =
+    flags.registry === undefined ? withReadOnlyRegistry(deps, `the server was started without ${flag}`) : deps
   if (deps.login === undefined && deps.connect === connectTcp) return limited
   const problem = `the TLS and SASL settings of ${describeTarget(target)} are not used, because every HTTP client would act with them.`
   const advice = `Add ${flag} to share them, or --login to ask each user for a password.`

@@ -22,10 +22,15 @@ export async function readCsv(file: string, keyField: string | undefined): Promi
 }
 
 /** Converts the text of a file, and reports everything that it leaves out. Throws Failure. */
-export function csvInput(text: string, keyField: string | undefined, warn: (note: string) => void): readonly CsvRecord[] {
+export function csvInput(
+  text: string,
+  keyField: string | undefined,
+  warn: (note: string) => void,
+): readonly CsvRecord[] {
   const table = readTable(text, warn)
   checkShape(table)
-  if (table.skippedLines.length > 0) warn(`the header is in line ${table.headerLine}, and the lines above it are not sent.`)
+  if (table.skippedLines.length > 0)
+    warn(`the header is in line ${table.headerLine}, and the lines above it are not sent.`)
   const column = keyField === undefined || table.names.length === 0 ? undefined : columnOf(keyField, table.names)
   const keyOf = (cell: string | undefined): Buffer | null => (cell ? Buffer.from(cell) : null)
   return table.rows.map(({ line, cells, json }) => ({
@@ -39,19 +44,29 @@ function checkShape({ names, headerLine, rows }: CsvTable): void {
   // Years are common names of columns, but not of the first one.
   const number = names.find((name, index) => /^-?\d[\d.,]*$/.test(name) && (index === 0 || !/^(19|20)\d\d$/.test(name)))
   if (number !== undefined)
-    throw usageFailure(`line ${headerLine} is not a header, because it contains the number ${number}.`, 'Add a line with the names of the columns.')
+    throw usageFailure(
+      `line ${headerLine} is not a header, because it contains the number ${number}.`,
+      'Add a line with the names of the columns.',
+    )
   const width = names.findLastIndex((name) => name !== '') + 1
   for (const { line, cells } of rows) {
     const unnamed = cells.findIndex((cell, index) => cell !== '' && names[index] === '')
-    if (unnamed >= 0) throw usageFailure(`line ${line} has a value in column ${unnamed + 1}, which has no name in line ${headerLine}.`)
+    if (unnamed >= 0)
+      throw usageFailure(`line ${line} has a value in column ${unnamed + 1}, which has no name in line ${headerLine}.`)
     if (cells.length < width)
-      throw usageFailure(`line ${line} has only ${cells.length} of the ${width} cells of the header.`, 'Complete or remove the line.')
-    if (width > 1 && names.every((name, index) => name === cells[index])) throw usageFailure(`line ${line} repeats the header.`)
+      throw usageFailure(
+        `line ${line} has only ${cells.length} of the ${width} cells of the header.`,
+        'Complete or remove the line.',
+      )
+    if (width > 1 && names.every((name, index) => name === cells[index]))
+      throw usageFailure(`line ${line} repeats the header.`)
   }
 }
 
 function columnOf(field: string, names: readonly string[]): number {
-  const index = names.includes(field) ? names.indexOf(field) : names.findIndex((name) => name.toLowerCase() === field.toLowerCase())
+  const index = names.includes(field)
+    ? names.indexOf(field)
+    : names.findIndex((name) => name.toLowerCase() === field.toLowerCase())
   if (index < 0) throw usageFailure(`there is no column "${field}".`, `The columns are ${names.join(', ')}.`)
   return index
 }

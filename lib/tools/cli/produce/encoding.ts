@@ -9,7 +9,6 @@ import { failureOf, usageFailure } from '../../common/failure.ts'
 import { readSchemaFile, withReferences } from '../../common/schema-files.ts'
 import { encodingAdvice, utf8Problem } from '../../common/text-encoding.ts'
 import type { ProduceFlags } from './flags.ts'
-import { registryUrl } from '../shared/registry-flags.ts'
 import type { PlainCodec } from '../../../client/schemas/plain-codec.ts'
 
 /** Encodes the record of one line. Throws Failure. */
@@ -27,8 +26,11 @@ export async function openRecordEncoder(
     throw usageFailure('--schema and --schema-version cannot be used together.')
   if (flags.proto !== undefined && (flags.encode ?? flags.subject ?? file ?? version) !== undefined)
     throw usageFailure('--proto cannot be used with a registered schema for the values.')
-  const plain = flags.proto === undefined ? undefined : (await import('../shared/proto-file.ts')).openProtoFile(flags.proto, message)
-  const registry = openRegistry(cluster, registryUrl(flags), timeoutMs)
+  const plain =
+    flags.proto === undefined
+      ? undefined
+      : (await import('../shared/proto-file.ts')).openProtoFile(flags.proto, message)
+  const registry = openRegistry(cluster, flags.registry, timeoutMs)
   const open = (choice: SchemaChoice): Promise<SchemaEncoder> =>
     openEncoder(registry, choice).catch((error: unknown) => {
       const advice = `"samsa schema list" shows all subjects, and "samsa schema register ${choice.subject} FILE" adds a schema.`
@@ -37,7 +39,8 @@ export async function openRecordEncoder(
   const register = file === undefined ? undefined : await withReferences(registry, await readSchemaFile(file))
   const hasValueFlag = [flags.encode, flags.subject, file, version, message].some((flag) => flag !== undefined)
   const values =
-    plain ?? (hasValueFlag || keySubject === undefined ? await open({ subject, version, register, message }) : undefined)
+    plain ??
+    (hasValueFlag || keySubject === undefined ? await open({ subject, version, register, message }) : undefined)
   const keys = keySubject === undefined ? undefined : await open({ subject: keySubject })
   return (record, line) => ({
     ...record,
@@ -47,7 +50,11 @@ export async function openRecordEncoder(
 }
 
 /** A null key or value stays null. */
-function encoded(encoder: SchemaEncoder | PlainCodec | undefined, text: Uint8Array | null, subject: string): Uint8Array | null {
+function encoded(
+  encoder: SchemaEncoder | PlainCodec | undefined,
+  text: Uint8Array | null,
+  subject: string,
+): Uint8Array | null {
   if (encoder === undefined || text === null) return text
   const bytes = Buffer.from(text.buffer, text.byteOffset, text.length)
   const invalid = utf8Problem(bytes)

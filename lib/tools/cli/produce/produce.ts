@@ -104,7 +104,10 @@ function checkFlags(files: readonly string[], flags: ProduceFlags): void {
   if (keyField !== undefined && (input !== 'csv' || flags.key !== undefined))
     throw usageFailure('--key-field needs --input csv, and cannot be used with --key.')
   if (input === 'csv' && (flags.keySeparator ?? flags.nullValue) !== undefined)
-    throw usageFailure('--input csv cannot be used with --key-separator or --null-value.', '--key-field selects the key.')
+    throw usageFailure(
+      '--input csv cannot be used with --key-separator or --null-value.',
+      '--key-field selects the key.',
+    )
   if ((input ?? flags.json ?? flags.quiet) === undefined && files.some((file) => /\.[ct]sv$/i.test(file)))
     say('samsa: every line becomes a record, including a header. --input csv stores rows as JSON objects instead.')
 }
@@ -117,7 +120,9 @@ async function encoderFor(
   timeoutMs: number,
 ): Promise<RecordEncoder | undefined> {
   const { encode, subject, schema, schemaVersion, message, keySubject, registry, proto } = flags
-  if ([encode, subject, schema, schemaVersion, message, keySubject, registry, proto].every((flag) => flag === undefined))
+  if (
+    [encode, subject, schema, schemaVersion, message, keySubject, registry, proto].every((flag) => flag === undefined)
+  )
     return undefined
   return (await import('./encoding.ts')).openRecordEncoder(cluster, topic, flags, timeoutMs)
 }

@@ -1,6 +1,12 @@
 /** `samsa profile create|list|use|delete` */
 import { resolve } from 'node:path'
-import { bootstrapIn, type ClientProperties, readClientProperties, ignoredKeys, isSecurityKey } from '../../common/client-properties.ts'
+import {
+  bootstrapIn,
+  type ClientProperties,
+  readClientProperties,
+  ignoredKeys,
+  isSecurityKey,
+} from '../../common/client-properties.ts'
 import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import { defaultDir } from '../../local-cluster/cluster-files.ts'
 import { print, printJson, say, table } from '../shared/output.ts'
@@ -16,7 +22,8 @@ import { forgetLocalClusters } from '../target/local-folders.ts'
 export async function profileCreate(name: string, flags: ProfileCreateFlags): Promise<void> {
   if (!/^\w[\w.-]*$/.test(name))
     throw usageFailure(`"${name}" is not a valid profile name.`, 'Use letters, digits, ".", "_" and "-".')
-  if (flags.readOnly === true && flags.readWrite === true) throw usageFailure('specify either --read-only or --read-write.')
+  if (flags.readOnly === true && flags.readWrite === true)
+    throw usageFailure('specify either --read-only or --read-write.')
   const given = flags.commandConfig === undefined ? {} : readClientProperties(flags.commandConfig)
   const bootstrap = flags.bootstrap ?? bootstrapIn(given)
   if (bootstrap === undefined)
@@ -28,7 +35,8 @@ export async function profileCreate(name: string, flags: ProfileCreateFlags): Pr
   await credentialsOf(properties, flags.commandConfig ?? name)
   const profile = { name, bootstrap, properties, registry, readOnly: flags.readOnly === true }
   const dropped = ignoredKeys(given)
-  const notes = dropped.length === 0 ? [] : [`These settings have no effect, and were not saved: ${dropped.join(', ')}.`]
+  const notes =
+    dropped.length === 0 ? [] : [`These settings have no effect, and were not saved: ${dropped.join(', ')}.`]
   await updateProfiles((before) => {
     const old = before.profiles.find((other) => other.name === name)
     if (old !== undefined && flags.replace !== true)
@@ -63,7 +71,11 @@ function securityProperties(properties: ClientProperties): ClientProperties {
 /** Returns the parts of a profile that are not secret. */
 function summaryOf({ name, bootstrap, properties, registry, readOnly }: Profile) {
   const protocol = properties['security.protocol']?.toUpperCase() ?? 'PLAINTEXT'
-  const urls = registry && registryUrls(registry).map((url) => url.replace(/(^\w+:\/\/)?.*@/, '$1')).join()
+  const urls =
+    registry &&
+    registryUrls(registry)
+      .map((url) => url.replace(/(^\w+:\/\/)?.*@/, '$1'))
+      .join()
   return { name, bootstrap, protocol, registry: urls ?? null, readOnly }
 }
 

@@ -76,7 +76,9 @@ function profileProblem(profile: unknown): string | undefined {
   const { name, bootstrap, properties, registry = '', readOnly } = profile
   if (!isObject(properties)) return '"properties" must be an object'
   if (typeof readOnly !== 'boolean') return '"readOnly" must be true or false'
-  const invalid = Object.entries({ ...properties, name, bootstrap, registry }).find(([, value]) => typeof value !== 'string')
+  const invalid = Object.entries({ ...properties, name, bootstrap, registry }).find(
+    ([, value]) => typeof value !== 'string',
+  )
   return invalid && `"${invalid[0]}" must be a string`
 }
 

@@ -19,7 +19,6 @@ import { permission, showPreview } from '../shared/dry-run.ts'
 import { print, printJson, say, table } from '../shared/output.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import type { CheckFlags, DeleteFlags, ListFlags, RegisterFlags, SetFlags, ShowFlags, TakeoverFlags } from './flags.ts'
-import { registryUrl } from '../shared/registry-flags.ts'
 import { resolveTarget } from '../target/resolve.ts'
 
 /** Runs `work` with a separate registry, which needs no broker, or else with the cluster's registry. */
@@ -27,7 +26,7 @@ async function withRegistry<Result>(
   flags: ClientFlags & { readonly registry?: string },
   work: (registry: RegistryClient) => Promise<Result>,
 ): Promise<Result> {
-  const url = registryUrl(flags)
+  const url = flags.registry
   if (url !== undefined) return work(new RegistryClient(urlTransport(url, flags.timeout * 1000)))
   const { registry } = await (await resolveTarget(flags)).credentials()
   if (registry !== undefined) return work(new RegistryClient(registry(flags.timeout * 1000)))

@@ -172,7 +172,8 @@ export function normalizeArguments(program: Command, typed: readonly string[]): 
 function rejectMisuse(name: string, next: string, words: readonly string[]): void {
   const typed = `${name} ${next}`.trim()
   if (Object.hasOwn(advice, typed)) throw usageFailure(`there is no command "${typed}".`, advice[typed])
-  if (/^(up|down|restart) \d+$/.test(typed)) throw usageFailure(`"samsa ${name}" applies to all nodes.`, singleNodeAdvice)
+  if (/^(up|down|restart) \d+$/.test(typed))
+    throw usageFailure(`"samsa ${name}" applies to all nodes.`, singleNodeAdvice)
   if (name === 'top' && words.some((word) => /^--profile(=|$)/.test(word)))
     throw usageFailure(
       '"samsa top" reads the HTTP listeners of the nodes, whose addresses a profile does not have.',
@@ -185,7 +186,12 @@ function pageOrConsole(typed: readonly string[]): readonly string[] {
   const words = typed.flatMap((word) => (word.startsWith('--profile=') ? flagAndValue(word) : word))
   if (!words.some((word) => /^(--profile$|-b|--bootstrap)/.test(word))) return ['page', ...words]
   const first = words.indexOf('--profile')
-  return ['http', '--port', '0', ...words.map((word, index) => (word === '--profile' && index > first ? '--with-profile' : word))]
+  return [
+    'http',
+    '--port',
+    '0',
+    ...words.map((word, index) => (word === '--profile' && index > first ? '--with-profile' : word)),
+  ]
 }
 
 function isHelpFlag(word: string | undefined): boolean {

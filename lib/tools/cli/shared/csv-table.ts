@@ -62,7 +62,8 @@ export function readTable(content: string, warn: (note: string) => void): CsvTab
       warn(`column "${name}" is sent as text, because ${values[odd]} in line ${body[odd]?.line} is not a plain number.`)
     return [{ name: JSON.stringify(name), values }]
   })
-  const jsonAt = (index: number): string => `{${columns.map(({ name, values }) => `${name}:${values[index]}`).join(',')}}`
+  const jsonAt = (index: number): string =>
+    `{${columns.map(({ name, values }) => `${name}:${values[index]}`).join(',')}}`
   return {
     names,
     headerLine: header?.line ?? 1,

@@ -54,6 +54,9 @@ export function withoutKafkaProperties(command: string, words: readonly string[]
   const supported = Object.keys(tool.properties)
   const unknown = [...given.keys()].find((key) => !supported.includes(key))
   if (unknown !== undefined)
-    throw usageFailure(`the property "${unknown}" is not supported.`, `Use ${supported.join(', ')}, or --command-config for TLS and SASL.`)
+    throw usageFailure(
+      `the property "${unknown}" is not supported.`,
+      `Use ${supported.join(', ')}, or --command-config for TLS and SASL.`,
+    )
   return [...[...given].flatMap(([key, value]) => tool.properties[key]?.(value, given) ?? []), ...others]
 }

@@ -14,7 +14,11 @@ export function withKafkaDefaults(path: readonly string[], words: readonly strin
   const without = (...flags: readonly string[]): readonly string[] => words.filter((word) => !flags.includes(word))
   switch (path.join(' ')) {
     case 'topic list':
-      return [...path, ...unless(['--json', '--quiet', '-q'], '--quiet', ...unless(['--exclude-internal'], '--internal')), ...without('--exclude-internal')]
+      return [
+        ...path,
+        ...unless(['--json', '--quiet', '-q'], '--quiet', ...unless(['--exclude-internal'], '--internal')),
+        ...without('--exclude-internal'),
+      ]
     case 'topic describe':
     case 'topic alter':
     case 'topic delete':
@@ -31,7 +35,8 @@ export function withKafkaDefaults(path: readonly string[], words: readonly strin
     case 'group describe': {
       const rest = without('--members', '--state', '--offsets', '--all-groups')
       if (words.includes('--members')) return ['group', 'members', ...rest]
-      if (words.includes('--all-groups')) return ['group', ...(words.includes('--state') ? ['list'] : ['lag', '--by', 'partition']), ...rest]
+      if (words.includes('--all-groups'))
+        return ['group', ...(words.includes('--state') ? ['list'] : ['lag', '--by', 'partition']), ...rest]
       return ['group', words.includes('--json') || words.includes('--state') ? 'describe' : 'lag', ...rest]
     }
     case 'consume':

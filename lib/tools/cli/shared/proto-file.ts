@@ -13,7 +13,10 @@ const read = (path: string): string => decodeText(readClientFile(path), path)
 /** Returns the codec for a message of a file. Throws Failure. */
 export function openProtoFile(file: string, message: string | undefined): PlainCodec {
   try {
-    return new PlainCodec({ source: protoSource(read(file), (path) => findImport(path, dirname(resolve(file)))), message })
+    return new PlainCodec({
+      source: protoSource(read(file), (path) => findImport(path, dirname(resolve(file)))),
+      message,
+    })
   } catch (error) {
     if (error instanceof ValueError) throw usageFailure(`${file}: ${error.message}`, 'Name the message with --message.')
     throw error instanceof SchemaError ? usageFailure(`${file}: ${error.message}`) : error

@@ -1,6 +1,5 @@
 /** The flag `--registry`, which all commands that use schemas share. */
 import { InvalidValue } from '../../common/values.ts'
-import type { ClientFlags } from './base-command.ts'
 
 /** The arguments of `option` for `--registry`. */
 export const registryOption = [
@@ -12,8 +11,3 @@ export const registryOption = [
     throw new InvalidValue('Expected a URL such as http://localhost:8081.')
   },
 ] as const
-
-/** Returns the URL of the registry that replaces the target's own registry, if any. */
-export function registryUrl(flags: ClientFlags & { readonly registry?: string }): string | undefined {
-  return flags.registry
-}

@@ -151,7 +151,10 @@ export async function tryRequest<T>(
   try {
     const { addresses, credentials } = await bootstrapOf(flags)
     const times = { connectTimeoutMs: quickMs, requestTimeoutMs: quickMs }
-    cluster = new Cluster({ bootstrap: parseAddresses(addresses), clientId: 'samsa-cli', ...times }, await credentials())
+    cluster = new Cluster(
+      { bootstrap: parseAddresses(addresses), clientId: 'samsa-cli', ...times },
+      await credentials(),
+    )
     return await request(cluster, quickMs)
   } catch {
     return undefined

@@ -8,7 +8,6 @@ import { exit, usageFailure } from '../../common/failure.ts'
 import { readText } from '../../common/input.ts'
 import { QueryRun } from '../../sql/query-run.ts'
 import { onInterrupt } from '../shared/interruption.ts'
-import { registryUrl } from '../shared/registry-flags.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import { MemoryGuard, tooLarge } from './memory-guard.ts'
 import { type Execution, ResultOutput, sayWarning } from './result-output.ts'
@@ -30,7 +29,7 @@ export async function sql(given: string, flags: SqlFlags): Promise<number> {
     const interrupted = onInterrupt(() => ended.abort())
     const output = new ResultOutput(flags.json === true)
     try {
-      await execute(new TopicReader(cluster, registryUrl(flags), timeoutMs, ended), output)
+      await execute(new TopicReader(cluster, flags.registry, timeoutMs, ended), output)
     } catch (error) {
       const isFull = error instanceof RangeError && error.message.includes('maximum size exceeded')
       throw isFull ? tooLarge('16 million distinct keys') : error

@@ -7,7 +7,6 @@ import { runTasks } from '../../streams/worker/run-tasks.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import { exit } from '../../common/failure.ts'
 import { onInterrupt } from '../shared/interruption.ts'
-import { registryUrl } from '../shared/registry-flags.ts'
 import { say } from '../shared/output.ts'
 import { loadPrograms } from './load-program.ts'
 import { runProcesses } from './processes.ts'
@@ -27,7 +26,7 @@ export async function streamRun(file: string, flags: StreamRunFlags): Promise<nu
   try {
     await withCluster(flags, async (cluster, timeoutMs) => {
       await warnOfMissingTransactions(cluster, timeoutMs)
-      await prepare?.(cluster, registryUrl(flags), timeoutMs).catch((error: unknown) => {
+      await prepare?.(cluster, flags.registry, timeoutMs).catch((error: unknown) => {
         throw startupFailure(error, `stream ${file}`)
       })
       // Before this point there is nothing to clean up, so a signal simply terminates the process.

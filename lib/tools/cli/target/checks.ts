@@ -119,7 +119,8 @@ async function checkMentions(selected: Target, effect: Effect, flags: CheckedFla
     const named = `${place} ${target === undefined ? 'has no cluster' : `names the cluster at ${target.addresses}`}`
     // A directory without a cluster is no alternative to the cluster that another flag names.
     const isClear = target === undefined && (hasAddress(flags) || flags.profile !== undefined)
-    if (effect !== 'destroys' || isClear) say(`samsa: warning: ${named}, but this command uses ${describeTarget(selected)}.`)
+    if (effect !== 'destroys' || isClear)
+      say(`samsa: warning: ${named}, but this command uses ${describeTarget(selected)}.`)
     else
       throw usageFailure(
         `${named}, but this command would use ${describeTarget(selected)}.`,
@@ -157,8 +158,7 @@ async function announceImplicitChoice(target: Target, effect: Effect, flags: Che
       say(`samsa: using ${describeTarget(target)}, which takes precedence over profile "${name}".`)
   }
   if (effect === 'reads') return
-  if (isCurrentProfile(target, flags))
-    say(`samsa: using ${describeTarget(target)}.`)
+  if (isCurrentProfile(target, flags)) say(`samsa: using ${describeTarget(target)}.`)
   if (source === 'default' && (await tryListen(defaultPort)) === 'EADDRINUSE') {
     const dir = await clusterOnPort(defaultPort)
     say(`samsa: no cluster in this folder: using ${addresses}${dir === undefined ? '' : `, the cluster in ${dir}`}.`)

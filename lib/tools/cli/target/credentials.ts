@@ -16,7 +16,10 @@ export async function credentialsOf(
 }
 
 /** The settings are checked at their first use, so that they cannot fail a command that needs no schemas. */
-export async function registryOf(properties: ClientProperties, urls: string | undefined): Promise<ClientDeps['registry']> {
+export async function registryOf(
+  properties: ClientProperties,
+  urls: string | undefined,
+): Promise<ClientDeps['registry']> {
   if (!urls) return undefined
   const { registryTransportOf } = await import('../../common/registry-properties.ts')
   return (timeoutMs) => registryTransportOf(urls, properties, timeoutMs)

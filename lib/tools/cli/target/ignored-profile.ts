@@ -6,5 +6,7 @@ import type { ComputedFlags } from './resolve.ts'
 export function reportIgnoredProfile({ isDirNamed }: ComputedFlags): void {
   const name = process.env['SAMSA_PROFILE']
   if (name && isDirNamed !== true)
-    say(`samsa: warning: this command ignores SAMSA_PROFILE, and shows the local cluster. Use "samsa ui --profile ${name}".`)
+    say(
+      `samsa: warning: this command ignores SAMSA_PROFILE, and shows the local cluster. Use "samsa ui --profile ${name}".`,
+    )
 }

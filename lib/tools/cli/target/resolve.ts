@@ -86,7 +86,8 @@ async function firstTarget(flags: TargetFlags): Promise<Target> {
 
 /** Returns the target for addresses from `place`, with the credentials in the file `config`. */
 export function addressTarget(addresses: string, place: string, config = variable('SAMSA_COMMAND_CONFIG')): Target {
-  const credentials = async (): Promise<ClientDeps> => (config === undefined ? clientDeps() : credentialsOf(readClientProperties(config), config))
+  const credentials = async (): Promise<ClientDeps> =>
+    config === undefined ? clientDeps() : credentialsOf(readClientProperties(config), config)
   return { source: 'address', addresses, origin: `from ${place}`, credentials }
 }
 

@@ -68,7 +68,9 @@ export async function top(given: readonly string[], flags: TopFlags): Promise<nu
 /** Returns the ids of a local cluster's nodes by their HTTP URLs. Throws Failure. */
 async function nodeIdsByUrl(dir: string): Promise<ReadonlyMap<string, number>> {
   const { nodes } = await requireState(dir)
-  const urls = nodes.flatMap(({ id, host, httpPort }) => (httpPort === null ? [] : [[`http://${host}:${httpPort}`, id] as const]))
+  const urls = nodes.flatMap(({ id, host, httpPort }) =>
+    httpPort === null ? [] : [[`http://${host}:${httpPort}`, id] as const],
+  )
   if (urls.length > 0) return new Map(urls)
   throw new Failure(exit.notFound, `the nodes in ${dir} have no HTTP listener.`, {
     advice: `Restart them to enable it: "samsa down${dirFlag(dir)}", then "samsa up${dirFlag(dir)}".`,
@@ -103,7 +105,10 @@ function groupLines(groups: readonly GroupStats[]): readonly string[] {
   return ['', ...fittingTable([], ['GROUP', 'MEMBERS', 'LAG'], rows).split('\n')]
 }
 
-function throttledLines(throttled: readonly (ThrottledClient & { readonly url: string })[], ids: ReadonlyMap<string, number>): readonly string[] {
+function throttledLines(
+  throttled: readonly (ThrottledClient & { readonly url: string })[],
+  ids: ReadonlyMap<string, number>,
+): readonly string[] {
   if (throttled.length === 0) return []
   const rows = throttled
     .slice(0, topicsShown)
@@ -117,7 +122,12 @@ function throttledLines(throttled: readonly (ThrottledClient & { readonly url: s
   return ['', ...fittingTable([], ['THROTTLED CLIENT', 'USER', 'QUOTA', 'NODE', 'TIME THROTTLED'], rows).split('\n')]
 }
 
-function screen(urls: readonly string[], ids: ReadonlyMap<string, number>, nodes: readonly NodeStats[], topics: readonly TopicStats[]): string[] {
+function screen(
+  urls: readonly string[],
+  ids: ReadonlyMap<string, number>,
+  nodes: readonly NodeStats[],
+  topics: readonly TopicStats[],
+): string[] {
   const perSecond = (value: number): string => `${bytes(Math.round(value))}/s`
   const rows = urls.map((url) => {
     const node = nodes.find((stats) => stats.url === url)

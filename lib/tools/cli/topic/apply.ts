@@ -9,7 +9,6 @@ import type { Plan } from '../../topics-file/plan.ts'
 import { type DeclaredTopic, readTopicsFiles } from '../../topics-file/read-files.ts'
 import { exit, type Failure } from '../../common/failure.ts'
 import { plural } from '../../../common/quantities.ts'
-import { registryUrl } from '../shared/registry-flags.ts'
 import { print, printJson, say } from '../shared/output.ts'
 import { reportFailures, withCluster } from '../shared/with-cluster.ts'
 import { planTable } from './plan-text.ts'
@@ -19,7 +18,7 @@ export async function topicApply(files: readonly string[], flags: TopicApplyFlag
   const declared = await readTopicsFiles(files)
   return withCluster(flags, async (cluster, timeoutMs) => {
     const isDryRun = flags.dryRun === true
-    const options = { prune: flags.prune, wait: flags.wait, registry: registryUrl(flags) }
+    const options = { prune: flags.prune, wait: flags.wait }
     const plan = await planFor(cluster, declared, { ...options, warn }, timeoutMs)
     const { steps } = plan
     if (flags.json !== true && steps.length > 0) print(planTable(steps))

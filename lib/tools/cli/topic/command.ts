@@ -1,6 +1,14 @@
 /** Registers `samsa topic` and its subcommands. */
 import type { CliCommand } from '../shared/base-command.ts'
-import { declareTopicCreate, declareTopicList, declareTopicAlter, declareRemoval, declareTopicApply, declareTopicDescribe, declareTopicEmpty } from './flags.ts'
+import {
+  declareTopicCreate,
+  declareTopicList,
+  declareTopicAlter,
+  declareRemoval,
+  declareTopicApply,
+  declareTopicDescribe,
+  declareTopicEmpty,
+} from './flags.ts'
 
 const load = () => import('./topic.ts')
 
@@ -22,8 +30,7 @@ function addRemoval(topic: CliCommand): void {
   declareRemoval(topic, 'delete', 'delete topics and all their records')
     .examples('samsa topic delete orders --if-exists', "samsa topic delete 'test-*' --dry-run")
     .handler(async () => (await loadRemoval()).topicDelete)
-  declareTopicEmpty(topic)
-    .handler(async () => (await loadRemoval()).topicEmpty)
+  declareTopicEmpty(topic).handler(async () => (await loadRemoval()).topicEmpty)
 }
 
 function addTopicsFile(topic: CliCommand): void {

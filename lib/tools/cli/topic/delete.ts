@@ -96,7 +96,9 @@ export async function topicEmpty(words: readonly string[], flags: TopicEmptyFlag
         try {
           if (ranges === undefined) await emptyTopic(cluster, outcome.name, timeoutMs)
           const own = ranges?.filter(({ topic, from, to }) => topic === outcome.name && from < to) ?? []
-          await Promise.all(own.map(({ topic, partition, to }) => deleteRecords(cluster, topic, partition, to, timeoutMs)))
+          await Promise.all(
+            own.map(({ topic, partition, to }) => deleteRecords(cluster, topic, partition, to, timeoutMs)),
+          )
           return outcome
         } catch (error) {
           if (error instanceof ResponseError) return { name: outcome.name, error }
@@ -156,9 +158,11 @@ async function report(
     showPreview(
       {
         json,
-        would: ranges?.map((range) => `delete ${describeRange(range)}`) ?? succeeded.map(
-          ({ name }) => `${verb} topic "${name}".${name === schemasTopic ? ` ${schemaLossWarning}` : ''}`,
-        ),
+        would:
+          ranges?.map((range) => `delete ${describeRange(range)}`) ??
+          succeeded.map(
+            ({ name }) => `${verb} topic "${name}".${name === schemasTopic ? ` ${schemaLossWarning}` : ''}`,
+          ),
         notChecked,
       },
       flags,

@@ -6,9 +6,16 @@ import { parsePosition, partitionsOf } from '../consume/consume.ts'
 import type { TopicEmptyFlags } from './flags.ts'
 
 /** Returns the offsets to delete in each selected partition. Throws Failure. */
-export async function deletedRanges(cluster: Cluster, topics: readonly string[], { until = 'end', partition: selected }: TopicEmptyFlags, timeoutMs: number): Promise<readonly Range[]> {
+export async function deletedRanges(
+  cluster: Cluster,
+  topics: readonly string[],
+  { until = 'end', partition: selected }: TopicEmptyFlags,
+  timeoutMs: number,
+): Promise<readonly Range[]> {
   const end = parsePosition('--until', until)
-  const partitions = (await Promise.all(topics.map((topic) => partitionsOf(cluster, topic, selected, timeoutMs)))).flat()
+  const partitions = (
+    await Promise.all(topics.map((topic) => partitionsOf(cluster, topic, selected, timeoutMs)))
+  ).flat()
   // A time or a count refers to committed records, so it never reaches into an open transaction.
   const isolation = end.kind === 'offset' || until === 'end' ? 'readUncommitted' : 'readCommitted'
   const whole = await wholeRanges(cluster, partitions, timeoutMs, isolation)

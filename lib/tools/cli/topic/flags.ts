@@ -69,7 +69,11 @@ export const declareTopicEmpty = (topic: CliCommand) =>
     .option('--until <place>', 'delete only the records before this offset or time; -N keeps the last N records')
     .option('-p, --partition <numbers>', 'only these partitions', integers(0))
     .note(timeHelp)
-    .examples('samsa topic empty orders', 'samsa topic empty orders --until 3d --dry-run', 'samsa topic empty orders --partition 0 --until 1500')
+    .examples(
+      'samsa topic empty orders',
+      'samsa topic empty orders --until 3d --dry-run',
+      'samsa topic empty orders --partition 0 --until 1500',
+    )
 
 export type TopicEmptyFlags = FlagsOf<typeof declareTopicEmpty>
 

@@ -41,7 +41,8 @@ export async function reportRunningNodes(state: ClusterState, started: readonly 
 /** Warns if a variable sends the commands that `up` suggests to another cluster. */
 export function reportOtherTarget({ bootstrap }: ClusterState, { dir }: UpFlags): void {
   const { SAMSA_BOOTSTRAP: addresses, SAMSA_PROFILE: profile, SAMSA_DIR: named } = process.env
-  const isOwn = (address: string): boolean => bootstrap.split(',').includes(address.replace(/^localhost:/, '127.0.0.1:'))
+  const isOwn = (address: string): boolean =>
+    bootstrap.split(',').includes(address.replace(/^localhost:/, '127.0.0.1:'))
   if (addresses) {
     if (!addresses.split(',').some(isOwn))
       say(`Warning: commands will use ${addresses} instead of this cluster, until you unset SAMSA_BOOTSTRAP.`)
@@ -52,5 +53,7 @@ export function reportOtherTarget({ bootstrap }: ClusterState, { dir }: UpFlags)
 /** Warns if the cluster advertises an IP address on which it does not listen. */
 export function reportUnboundAddress({ advertise = '', host }: ClusterState): void {
   if (isIP(advertise) !== 0 && !isLoopback(advertise) && (host === undefined || isLoopback(host)))
-    say(`Warning: the cluster listens only on loopback. Unless ${advertise} is forwarded there, also pass --host ${advertise}.`)
+    say(
+      `Warning: the cluster listens only on loopback. Unless ${advertise} is forwarded there, also pass --host ${advertise}.`,
+    )
 }

@@ -17,7 +17,8 @@ export function protoRoutes({ protos }: Kafka): Hono {
   return new Hono().post('/protos', async (context) => {
     const { files, message } = await body(context, upload)
     const text = JSON.stringify([files, message])
-    if (text.length > maxProtoBytes) throw new HttpFailure(413, 'MESSAGE_TOO_LARGE', `The files are larger than ${maxProtoBytes} bytes.`)
+    if (text.length > maxProtoBytes)
+      throw new HttpFailure(413, 'MESSAGE_TOO_LARGE', `The files are larger than ${maxProtoBytes} bytes.`)
     const id = createHash('sha256').update(text).digest('base64url')
     const plain = protos.get(id) ?? (await sandbox.run('loadProto', { files, message }))
     protos.set(id, plain, text.length)

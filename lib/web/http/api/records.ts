@@ -58,7 +58,10 @@ export function recordRoutes(kafka: Kafka, stopped: AbortSignal): Hono {
     const { key, value, headers, ...options } = await body(context, newRecord)
     const record = {
       key: await encodeWith(kafka, options.keySubject, bytesOfJson(key)),
-      value: options.proto === undefined ? await encodeWith(kafka, options.subject, bytesOfJson(value), options.message) : await encodePlain(kafka, options.proto, bytesOfJson(value)),
+      value:
+        options.proto === undefined
+          ? await encodeWith(kafka, options.subject, bytesOfJson(value), options.message)
+          : await encodePlain(kafka, options.proto, bytesOfJson(value)),
       headers: headers.map((header) => ({ key: header.key, value: bytesOfJson(header.value) })),
       ...(options.partition === undefined ? {} : { partition: options.partition }),
       ...(options.timestamp === undefined ? {} : { timestamp: options.timestamp }),

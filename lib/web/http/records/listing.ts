@@ -6,7 +6,16 @@ import { numberText } from '../input.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import { type PlacedRecord, recordPage } from './merged.ts'
 import { positionsText } from './positions.ts'
-import { checkPartition, endedAt, only, positionsAfter, rangesAfter, rangesOf, startAt, type TopicRanges } from './reading.ts'
+import {
+  checkPartition,
+  endedAt,
+  only,
+  positionsAfter,
+  rangesAfter,
+  rangesOf,
+  startAt,
+  type TopicRanges,
+} from './reading.ts'
 import { decodeParameters, RecordSelector } from './schemas.ts'
 
 /** The query parameters of the record list. */

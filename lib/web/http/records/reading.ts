@@ -1,7 +1,14 @@
 /** Reads the records of a topic without a consumer group. */
 import { partitionBounds } from '../../../client/admin/group-offsets.ts'
 import { decodedBatch, forgetBytes, type RecordChunk } from '../../../client/consumer/fetched-batches.ts'
-import { parseStart, type Range, rangesFrom, rangesUntil, readBatches, type Start } from '../../../client/consumer/ranges.ts'
+import {
+  parseStart,
+  type Range,
+  rangesFrom,
+  rangesUntil,
+  readBatches,
+  type Start,
+} from '../../../client/consumer/ranges.ts'
 import { ResponseError } from '../../../client/errors.ts'
 import type { Millis, NodeId, Offset, Timestamp, TopicId } from '../../../common/ids.ts'
 import { HttpFailure } from '../failure.ts'
@@ -62,7 +69,10 @@ export async function rangesOf(
 /** Applies the parameter `until`, which is exclusive. Throws HttpFailure, ResponseError and ClientError. */
 export async function endedAt({ cluster, deps }: Kafka, whole: TopicRanges, until = 'end'): Promise<TopicRanges> {
   if (until === 'end') return whole
-  return { ...whole, ranges: await rangesUntil(cluster, whole.ranges, startAt(until, deps.clock.now(), 'end'), timeoutMs) }
+  return {
+    ...whole,
+    ranges: await rangesUntil(cluster, whole.ranges, startAt(until, deps.clock.now(), 'end'), timeoutMs),
+  }
 }
 
 /** Returns a filter that selects one partition, or all partitions if none is given. */

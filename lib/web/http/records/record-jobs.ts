@@ -121,7 +121,10 @@ export const recordJobs = {
   },
 
   /** Links uploaded files. A browser sends no folders, so imports match by name. Throws SchemaError and ValueError. */
-  loadProto({ files, message }: {
+  loadProto({
+    files,
+    message,
+  }: {
     readonly files: readonly { readonly name: string; readonly text: string }[]
     readonly message: string | undefined
   }): PlainMessage {

@@ -49,7 +49,10 @@ export class RecordSelector {
   /** The size of the results of `format`, which are all in memory at once. */
   #heldBytes = 0
 
-  constructor(kafka: Kafka, selection: Omit<Selection, 'nowMs'> & Partial<Record<'decode' | 'proto', string | undefined>>) {
+  constructor(
+    kafka: Kafka,
+    selection: Omit<Selection, 'nowMs'> & Partial<Record<'decode' | 'proto', string | undefined>>,
+  ) {
     const plain = selection.proto === undefined ? undefined : uploaded(kafka, selection.proto)
     this.#kafka = kafka
     this.#selection = { ...selection, plain, nowMs: kafka.deps.clock.now() }

@@ -16,7 +16,8 @@ export function registryRoutes(options: HttpOptions, kafka: Kafka): Hono {
     const { pathname, search } = new URL(context.req.url)
     const method = context.req.method === 'HEAD' ? 'GET' : context.req.method
     const request = { method, path: pathname + search, body: await bodyBytes(context) }
-    if (options.console?.current.readOnly === true && !isRegistryRead(request)) throw readOnlyFailure(options.console.current)
+    if (options.console?.current.readOnly === true && !isRegistryRead(request))
+      throw readOnlyFailure(options.console.current)
     const { status, body } = await forward(kafka, request).catch((error: unknown) => {
       if (!(error instanceof KafkaError)) throw error
       throw new HttpFailure(

@@ -20,7 +20,9 @@ export function ClusterChoice({ view }: { readonly view: string }) {
       ) : (
         <select aria-label="Cluster" value={current.path} onChange={({ currentTarget }) => open(currentTarget)}>
           {clusters.map(({ name, path }) => (
-            <option value={path} key={path}>{name}</option>
+            <option value={path} key={path}>
+              {name}
+            </option>
           ))}
         </select>
       )}

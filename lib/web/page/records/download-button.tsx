@@ -36,7 +36,14 @@ async function exported(
   { topic, partition, search, where, from, until }: RecordQuery,
   onProgress: (bytes: number) => void,
 ): Promise<Blob> {
-  const params = Object.entries({ partition, search, where, from: from || 'beginning', until: until || 'end', ...(await decodingOf(topic)) })
+  const params = Object.entries({
+    partition,
+    search,
+    where,
+    from: from || 'beginning',
+    until: until || 'end',
+    ...(await decodingOf(topic)),
+  })
   const query = new URLSearchParams(params.filter(([, value]) => value !== ''))
   const url = store.connection?.address(`/topics/${encodeURIComponent(topic)}/records?${query.toString()}`) ?? ''
   let received = 0

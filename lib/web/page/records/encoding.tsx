@@ -35,7 +35,11 @@ export function useTopicSchemas(topic: string): TopicSchemas | undefined {
     Promise.all([latestOf(`${topic}-key`), latestOf(`${topic}-value`)]).then(
       ([key, value]) => setSchemas({ key, value, plain: value === undefined ? plain : undefined }),
       (error: Error) =>
-        setSchemas(plain !== undefined ? { plain } : { problem: `The topic's schemas are unknown, so the record is sent as typed. ${error.message}` }),
+        setSchemas(
+          plain !== undefined
+            ? { plain }
+            : { problem: `The topic's schemas are unknown, so the record is sent as typed. ${error.message}` },
+        ),
     )
   }, [topic])
   return schemas

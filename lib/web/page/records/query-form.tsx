@@ -85,7 +85,14 @@ export function QueryForm({
         <RangeFields query={query} onChange={submitNow} />
         <button>Show</button>
         <label>
-          <input type="checkbox" name="follow" checked={criteria.follows} disabled={criteria.until !== ''} onChange={submitNow} /> Follow
+          <input
+            type="checkbox"
+            name="follow"
+            checked={criteria.follows}
+            disabled={criteria.until !== ''}
+            onChange={submitNow}
+          />{' '}
+          Follow
         </label>
         <span class="actions">{action}</span>
       </div>
@@ -98,7 +105,13 @@ export function QueryForm({
   )
 }
 
-function RangeFields({ query, onChange }: { readonly query: URLSearchParams; readonly onChange: (event: FieldEvent) => void }) {
+function RangeFields({
+  query,
+  onChange,
+}: {
+  readonly query: URLSearchParams
+  readonly onChange: (event: FieldEvent) => void
+}) {
   return (
     <>
       <input
@@ -111,7 +124,15 @@ function RangeFields({ query, onChange }: { readonly query: URLSearchParams; rea
         defaultValue={query.get('from') ?? ''}
         onChange={onChange}
       />
-      <input name="until" size={12} placeholder="Until: now" aria-label="Until" title="The time or the offset before which the records end" defaultValue={query.get('until') ?? ''} onChange={onChange} />
+      <input
+        name="until"
+        size={12}
+        placeholder="Until: now"
+        aria-label="Until"
+        title="The time or the offset before which the records end"
+        defaultValue={query.get('until') ?? ''}
+        onChange={onChange}
+      />
       <datalist id="starts">
         {['10m', '1h', '1d', 'beginning'].map((start) => (
           <option value={start} key={start} />
@@ -123,15 +144,15 @@ function RangeFields({ query, onChange }: { readonly query: URLSearchParams; rea
 
 function WhereField({ where, onChange }: { readonly where: string; readonly onChange: (event: FieldEvent) => void }) {
   return (
-        <label class="where">
-          Where{' '}
-          <input
-            name="where"
-            placeholder="amount > 100 and customer.country = 'DE'"
-            title="A condition in the syntax of samsa sql"
-            defaultValue={where}
-            onChange={onChange}
-          />
-        </label>
+    <label class="where">
+      Where{' '}
+      <input
+        name="where"
+        placeholder="amount > 100 and customer.country = 'DE'"
+        title="A condition in the syntax of samsa sql"
+        defaultValue={where}
+        onChange={onChange}
+      />
+    </label>
   )
 }

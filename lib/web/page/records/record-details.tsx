@@ -222,7 +222,12 @@ function SchemaLink({
   readonly subject: string
 }) {
   // A message of a .proto file is in no registry. Its name has no hyphen, unlike a GUID.
-  if (typeof id === 'string' && !id.includes('-')) return <Badge tone="accent">{format}, {id}</Badge>
+  if (typeof id === 'string' && !id.includes('-'))
+    return (
+      <Badge tone="accent">
+        {format}, {id}
+      </Badge>
+    )
   const query = new URLSearchParams({ id: String(id), subject }).toString()
   return (
     <a href={typeof id === 'number' ? `${linkTo('schemas')}?${query}` : linkTo('schemas', subject)}>
@@ -248,7 +253,9 @@ export function useRecord(
     let isCurrent = true
     const path = `/api/topics/${encodeURIComponent(topic)}/partitions/${key}`
     decodingOf(topic)
-      .then((decoding) => store.connection?.request<RecordJson>('GET', `${path}?${new URLSearchParams(decoding).toString()}`))
+      .then((decoding) =>
+        store.connection?.request<RecordJson>('GET', `${path}?${new URLSearchParams(decoding).toString()}`),
+      )
       .then(
         (record) => isCurrent && record !== undefined && setFetched({ record }),
         (error: unknown) =>

@@ -49,7 +49,12 @@ function beforeOf(again: RecordJson, part: Part, schemas: TopicSchemas): Before 
 }
 
 /** Returns the request for the form's fields. Throws an error to show to the user. */
-async function requestOf(topic: string, fields: FormData, again: RecordJson | undefined, schemas: TopicSchemas): Promise<object> {
+async function requestOf(
+  topic: string,
+  fields: FormData,
+  again: RecordJson | undefined,
+  schemas: TopicSchemas,
+): Promise<object> {
   const text = (name: string): string => fieldOf(fields, name)
   const contentOf = (part: Part, isNull: boolean): readonly [content: BytesJson, subject?: string] => {
     const subject = text(`${part}Subject`)
@@ -155,7 +160,12 @@ function PartFields({
         />
       )}
       {!isKey && schemas.plain !== undefined && (
-        <Select label="Encoding of the value" name="valueSubject" value={isEncoded ? schemas.plain : ''} options={[schemas.plain, ['', 'No schema']]} />
+        <Select
+          label="Encoding of the value"
+          name="valueSubject"
+          value={isEncoded ? schemas.plain : ''}
+          options={[schemas.plain, ['', 'No schema']]}
+        />
       )}
       {!isKey && schema?.schemaType === 'PROTOBUF' && (
         <label>

@@ -35,7 +35,8 @@ t.test('reports an advertised address that it cannot reach, without a warning th
   const deps = clientDeps()
   const closed = createServer((socket) => socket.destroy())
   await once(closed.listen(0, '127.0.0.1'), 'listening')
-  const connect = ({ host }, listener) => deps.connect({ host: '127.0.0.1', port: host === 'mapped' ? port : closed.address().port }, listener)
+  const connect = ({ host }, listener) =>
+    deps.connect({ host: '127.0.0.1', port: host === 'mapped' ? port : closed.address().port }, listener)
   const cluster = new Cluster({ bootstrap: [{ host: 'mapped', port }] }, { ...deps, connect })
   t.teardown(() => (cluster.close(), closed.close()))
   const { unreachableAddresses, warnings } = await viewRemoteCluster(cluster, 60_000)

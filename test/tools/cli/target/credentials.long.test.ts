@@ -41,15 +41,24 @@ async function stores(t, { cwd, requests, run, path, ca, url }) {
   run('openssl', `pkcs12 -export -nokeys -in ${ca} -out ca.p12 -passout pass:secret`)
   run('openssl', `pkcs12 -export -in ${path} -out pkcs12.jks -passout pass:secret`)
   run('openssl', `pkcs12 -export -legacy -in ${path} -out legacy.p12 -passout pass:secret`)
-  const pairs = [['ca.p12', 'pkcs12.jks'], ['ca.p12', 'legacy.p12']]
+  const pairs = [
+    ['ca.p12', 'pkcs12.jks'],
+    ['ca.p12', 'legacy.p12'],
+  ]
   if (findProgram('keytool') !== undefined) {
-    run('keytool', '-importkeystore -srckeystore pkcs12.jks -srcstorepass secret -destkeystore all.jks -deststoretype JKS -deststorepass secret')
+    run(
+      'keytool',
+      '-importkeystore -srckeystore pkcs12.jks -srcstorepass secret -destkeystore all.jks -deststoretype JKS -deststorepass secret',
+    )
     run('keytool', `-importcert -noprompt -file ${ca} -keystore all.jks -storepass secret`)
     pairs.push(['all.jks', 'all.jks'])
   }
   for (const [trust, key] of pairs) {
     const properties = { ...storesOf(trust, key, 'schema.registry.'), 'basic.auth.user.info': 'u:p' }
-    const { registry } = await credentialsOf({ ...properties, 'schema.registry.url': `${url.replace('https', 'http')},${url}` }, 'f')
+    const { registry } = await credentialsOf(
+      { ...properties, 'schema.registry.url': `${url.replace('https', 'http')},${url}` },
+      'f',
+    )
     await registry(120_000)({ method: 'GET', path: '/subjects' })
     t.strictSame(requests.splice(0), ['/subjects Basic dTpw'], key)
     const wrong = { ...storesOf(trust, key), 'security.protocol': 'SSL', 'ssl.truststore.password': 'wrong' }
@@ -69,7 +78,10 @@ async function tokens(t, { requests, path, ca, url }) {
     optionsOf('/token', "clientId='u' clientSecret='p' scope='s' extension_pool='1'"),
     optionsOf('/token', '', librdkafka),
   ]) {
-    t.strictSame([...(await Promise.all([token(), token()])), await token(), extensions], ['T', 'T', 'T', { pool: '1' }])
+    t.strictSame(
+      [...(await Promise.all([token(), token()])), await token(), extensions],
+      ['T', 'T', 'T', { pool: '1' }],
+    )
     t.strictSame(requests.splice(0), ['/token Basic dTpw grant_type=client_credentials&scope=s'])
   }
   await t.rejects(optionsOf('/other', '', librdkafka).token(), /invalid_client/)

@@ -130,9 +130,15 @@ t.test('after a local cluster is removed, its folder does not delete in the curr
 })
 
 t.test('a replaced profile stays read-only, and names the settings that it drops', async (t) => {
-  await writeFile(join(cwd, 'app'), 'bootstrap.servers=127.0.0.1:1\nschema.registry.url=http://127.0.0.1:1\nacks=1\nssl.provider=x')
+  await writeFile(
+    join(cwd, 'app'),
+    'bootstrap.servers=127.0.0.1:1\nschema.registry.url=http://127.0.0.1:1\nacks=1\nssl.provider=x',
+  )
   const create = (flag: string) => run(`profile create kept --command-config app --replace --json ${flag}`)
-  assertMatch(t, await create('--read-only'), { stdout: /"registry":"http:/, stderr: /not saved: acks, ssl.provider\./ })
+  assertMatch(t, await create('--read-only'), {
+    stdout: /"registry":"http:/,
+    stderr: /not saved: acks, ssl.provider\./,
+  })
   assertMatch(t, await create('--verbose'), { stdout: /"readOnly":true/, stderr: /stays read-only/ })
   assertMatch(t, await create('--read-write'), { stdout: /"readOnly":false/ })
   await output('profile delete kept')

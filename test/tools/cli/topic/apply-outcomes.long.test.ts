@@ -60,7 +60,7 @@ t.test('apply retries a temporary error, and reports a permanent one', async (t)
   t.equal((await run('topic list --quiet')).out, 'a\n')
 })
 
-t.test("the alias of kafka-topics.sh refuses regular expressions, and uses an existing name literally", async (t) => {
+t.test('the alias of kafka-topics.sh refuses regular expressions, and uses an existing name literally', async (t) => {
   const { run } = await start(t, { topics: { 'tmp-1': {}, 'tmp.1': {}, 'tmp.2': {} } })
   for (const action of ['--delete --yes --if-exists', '--describe', '--alter --partitions 2'])
     for (const name of ['tmp-.*', 'tmp-*', 'tmp-1,tmp.2', 'tm..1'])
