@@ -7,6 +7,7 @@ import {
   declareRemoval,
   declareTopicApply,
   declareTopicDescribe,
+  declareTopicEmpty,
 } from './flags.ts'
 
 const load = () => import('./topic.ts')
@@ -29,9 +30,7 @@ function addRemoval(topic: CliCommand): void {
   declareRemoval(topic, 'delete', 'delete topics and all their records')
     .examples('samsa topic delete orders --if-exists', "samsa topic delete 'test-*' --dry-run")
     .handler(async () => (await loadRemoval()).topicDelete)
-  declareRemoval(topic, 'empty', 'delete all records in topics, but keep their partitions and configs')
-    .examples('samsa topic empty orders')
-    .handler(async () => (await loadRemoval()).topicEmpty)
+  declareTopicEmpty(topic).handler(async () => (await loadRemoval()).topicEmpty)
 }
 
 function addTopicsFile(topic: CliCommand): void {
