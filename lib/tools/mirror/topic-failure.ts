@@ -7,7 +7,7 @@ export type Remedy =
   | 'retry'
   | 'reset'
   | 'reset-or-resend'
-  | 'reset-or-ignore-lookups'
+  | 'upgrade-and-reset'
   | 'roll-back'
   | 'append-rest'
   | 'rename'
@@ -16,7 +16,7 @@ export type Remedy =
   | 'renumber'
   | 'use-original'
   | 'clear-timestamps'
-  | 'rewrite'
+  | 'remove-batch'
 
 export class TopicFailure extends Failure {
   /** The name in the source. */
@@ -65,6 +65,9 @@ export async function isolateFailures(
     if (affectsAllTopics(error) || isTemporary(error)) throw error
     if (topics.length === 1) return [failureIn(topics[0], error)]
     const half = topics.length >> 1
-    return [...(await isolateFailures(topics.slice(0, half), work)), ...(await isolateFailures(topics.slice(half), work))]
+    return [
+      ...(await isolateFailures(topics.slice(0, half), work)),
+      ...(await isolateFailures(topics.slice(half), work)),
+    ]
   }
 }
