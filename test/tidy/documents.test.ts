@@ -5,6 +5,7 @@ import type { Command } from 'commander'
 import t from 'tap'
 import { makeProgram } from '../../lib/tools/cli/program.ts'
 import { filesBelow } from './source-tree.ts'
+import { normalizeArguments } from '../../lib/tools/cli/shared/aliases.ts'
 
 const longestLine = 160
 const program = makeProgram()
@@ -57,7 +58,8 @@ function missingNames(line: string): string[] {
 /** Returns an error message if a `samsa` command line has an unknown subcommand or flag, and otherwise undefined. */
 function commandFault(words: readonly string[]): string | undefined {
   let command: Command = program
-  for (const word of words) {
+  // `ui` is the only alias that the documentation may use, because its flags select the command.
+  for (const word of words[0] === 'ui' ? normalizeArguments(program, words) : words) {
     if (word === '--') return undefined // The remaining words are the command that `samsa exec` runs.
     const next = command.commands.find((each) => each.name() === word)
     if (next !== undefined) command = next

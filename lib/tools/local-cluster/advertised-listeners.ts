@@ -75,3 +75,8 @@ export function advertisedConfigs(
     ['samsa.schema.registry.listener', configs.get('samsa.schema.registry.listener') || registry],
   ]
 }
+
+/** Whether the cluster advertises an external IP address, but listens only on loopback. */
+export function advertisesUnboundAddress({ advertise = '', host = loopback }: Layout): boolean {
+  return isIP(advertise) !== 0 && !isLoopback(advertise) && isLoopback(host)
+}

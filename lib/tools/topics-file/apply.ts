@@ -22,8 +22,6 @@ export interface ApplyOptions {
   readonly prune?: boolean | undefined
   /** Whether to wait for the reassignments that change a replication factor. */
   readonly wait?: boolean | undefined
-  /** The URL of a schema registry other than the cluster's. */
-  readonly registry?: string | undefined
   /** Receives a message if the wait for the brokers to agree expires. */
   readonly warn?: (message: string) => void
 }
@@ -68,7 +66,7 @@ export function planFor(
       .flatMap(({ name }) => existing.get(name)?.resizing ?? [])
     if (declared.every(({ schemas }) => schemas === undefined)) return { ...plan, options, awaited }
     const { withSchemaSteps } = await import('./schemas.ts')
-    return { ...(await withSchemaSteps(cluster, options.registry, declared, plan, timeoutMs)), options, awaited }
+    return { ...(await withSchemaSteps(cluster, declared, plan, timeoutMs)), options, awaited }
   }
   return cluster.retry(timeoutMs, attempt, isTemporary)
 }
@@ -140,7 +138,7 @@ function mayBeHidden(step: Step): boolean {
 
 async function executeOnce(
   cluster: Cluster,
-  { steps, options }: RepeatablePlan,
+  { steps }: RepeatablePlan,
   timeoutMs: number,
 ): Promise<readonly FailedStep[]> {
   const failed = await executeSteps(cluster, steps, timeoutMs, false).catch((error: unknown) => {
@@ -153,7 +151,7 @@ async function executeOnce(
   const schemaSteps = steps.flatMap((step) => (step.kind === 'schema' && !skipped.has(step.topic) ? step : []))
   if (schemaSteps.length === 0) return failed
   const { registerSchemas } = await import('./schemas.ts')
-  return [...failed, ...(await registerSchemas(cluster, options.registry, schemaSteps, timeoutMs))]
+  return [...failed, ...(await registerSchemas(cluster, schemaSteps, timeoutMs))]
 }
 
 /** Returns the total size of the replicas that reassignments are adding. */

@@ -12,12 +12,11 @@ import type { DeclaredSchema, DeclaredTopic } from './read-files.ts'
 /** Adds a step for each schema that its subject lacks. A topic with an unacceptable schema is rejected as a whole. */
 export async function withSchemaSteps(
   cluster: Cluster,
-  registryUrl: string | undefined,
   declared: readonly DeclaredTopic[],
   plan: Plan,
   timeoutMs: number,
 ): Promise<Plan> {
-  const registry = openRegistry(cluster, registryUrl, timeoutMs)
+  const registry = openRegistry(cluster, undefined, timeoutMs)
   const steps: SchemaStep[] = []
   const rejections = [...plan.rejections]
   for (const { name: topic, schemas = [] } of declared)
@@ -54,11 +53,10 @@ async function planSchema(
 /** Registers schemas, and returns the steps that failed. */
 export async function registerSchemas(
   cluster: Cluster,
-  registryUrl: string | undefined,
   steps: readonly SchemaStep[],
   timeoutMs: number,
 ): Promise<FailedStep[]> {
-  const registry = openRegistry(cluster, registryUrl, timeoutMs)
+  const registry = openRegistry(cluster, undefined, timeoutMs)
   const failed: FailedStep[] = []
   for (const { topic, subject, schema } of steps)
     await registry

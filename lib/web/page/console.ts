@@ -12,3 +12,6 @@ export const clusterPath: string = consoleSettings?.current.path ?? ''
 
 /** Whether the server rejects changes, so that their controls are hidden. */
 export const isReadOnly: boolean = consoleSettings?.current.readOnly === true
+
+/** The end of a suggested command, without which that command might use another cluster. */
+export const profileFlag: string = clusterPath === '' ? '' : ` --profile ${consoleSettings?.current.name}`

@@ -70,8 +70,8 @@ t.test("accepts the flags of Kafka's tools", async (t) => {
   assertMatch(t, await run(`${consumer} --property print.epoch=true`), { code: 2, stderr: /print.epoch is not/ })
   t.equal(await output('kafka-topics.sh --list --exclude-internal'), 'copy\ndays\nkeyed\nplain\n')
   t.equal(await output('kafka-topics.sh --topic keyed --describe --under-replicated-partitions'), '')
-  t.match(await output('kafka-consumer-groups.sh --describe --all-groups'), /keyed/)
-  t.match(await output('kafka-consumer-groups.sh --group g --describe --members --json'), /"members":\[/)
+  assertMatch(t, await output('kafka-consumer-groups.sh --describe --all-groups'), /keyed/)
+  assertMatch(t, await output('kafka-consumer-groups.sh --group g --describe --members --json'), /"members":\[/)
 })
 
 t.test('points to the command that was meant', async (t) => {

@@ -25,6 +25,8 @@ for (const [name, text] of Object.entries({
   'user.avsc': avro('userId'),
   'a.proto': 'syntax = "proto3"; message A { int32 amount = 1; }',
   prod: `bootstrap.servers=${prod.bootstrap}\nschema.registry.url=${dev.schemaRegistryUrl}\nbasic.auth.user.info=u:hunter2`,
+  'copy.sql': 'create stream copied as select cents from payments;',
+  'topics.json': JSON.stringify({ topics: { declared: { schema: 'cents.avsc' } } }),
   tls: 'security.protocol=SSL',
 }))
   await writeFile(join(cwd, name), text)
@@ -106,6 +108,18 @@ t.test("lists, searches and exports use the profile's registry, and end at `unti
     }
 })
 
+t.test("commands use the profile's registry, although the cluster has another schema with the same id", async (t) => {
+  await output('profile create writer --command-config prod')
+  await output('topic apply topics.json --profile writer')
+  assertMatch(t, await output('schema show declared-value --profile dev'), /cents/)
+  const args = [program, ...'stream run copy.sql --profile writer --timeout 120'.split(' ')]
+  const stream = await startChild(process.execPath, args, { cwd, env: { ...process.env, ...env } })
+  t.teardown(() => (stream.process.kill(), stream.ended))
+  await until('the output topic exists', async () => (await output('topic list -q --profile prod')).includes('copied'))
+  for (const line of ['consume payments -e --decode', 'sql select\t*\tfrom\tpayments', 'consume copied --max 2'])
+    t.equal(await output(`${line} --profile prod`), '{"cents":1999}\n{"cents":5}\n', line)
+})
+
 t.test('asks for --profile before it shares the credentials of the current profile', async (t) => {
   await output(`profile create tls -b ${dev.bootstrap} --command-config tls`)
   await output('profile use tls')
@@ -141,6 +155,6 @@ t.test(
     t.equal(await page.getByRole('button', { name: /Send a record|Topic actions/ }).count(), 0)
     await navigate(page, 'Schemas')
     await page.getByRole('link', { name: 'payments-value' }).waitFor()
-    t.match(await page.title(), /– prod$/)
+    assertMatch(t, await page.title(), /– prod$/)
   },
 )

@@ -3,6 +3,10 @@ import { Failure, usageFailure } from '../../common/failure.ts'
 import { inputName, readText } from '../../common/input.ts'
 import { type CsvTable, readTable } from '../shared/csv-table.ts'
 import { say } from '../shared/output.ts'
+import { checkNumbers } from './csv-numbers.ts'
+import type { ProduceFlags } from './flags.ts'
+
+type CsvFlags = Pick<ProduceFlags, 'keyField' | 'keepFormats'>
 
 /** A row as a JSON object. `key` is undefined without a key column, and null for an empty cell. */
 export interface CsvRecord {
@@ -12,10 +16,10 @@ export interface CsvRecord {
 }
 
 /** Reads a file, or standard input for `-`. Throws Failure. */
-export async function readCsv(file: string, keyField: string | undefined): Promise<readonly CsvRecord[]> {
+export async function readCsv(file: string, flags: CsvFlags): Promise<readonly CsvRecord[]> {
   const text = await readText(file)
   try {
-    return csvInput(text, keyField, (note) => say(`samsa: ${inputName(file)}: ${note}`))
+    return csvInput(text, flags, (note) => say(`samsa: ${inputName(file)}: ${note}`))
   } catch (error) {
     throw error instanceof Failure ? error.with({ message: `${inputName(file)}: ${error.message}` }) : error
   }
@@ -24,11 +28,14 @@ export async function readCsv(file: string, keyField: string | undefined): Promi
 /** Converts the text of a file, and reports everything that it leaves out. Throws Failure. */
 export function csvInput(
   text: string,
-  keyField: string | undefined,
+  { keyField, keepFormats }: CsvFlags,
   warn: (note: string) => void,
 ): readonly CsvRecord[] {
-  const table = readTable(text, warn)
+  const notes: string[] = []
+  const table = readTable(text, (note) => notes.push(note))
   checkShape(table)
+  if (keepFormats !== true) checkNumbers(table)
+  for (const note of notes) warn(note)
   if (table.skippedLines.length > 0)
     warn(`the header is in line ${table.headerLine}, and the lines above it are not sent.`)
   const column = keyField === undefined || table.names.length === 0 ? undefined : columnOf(keyField, table.names)

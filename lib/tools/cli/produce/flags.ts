@@ -35,6 +35,7 @@ export const declareProduce = (program: CliCommand) =>
       ]),
     )
     .option('--key-field <column>', 'with --input csv, the column that is also the key')
+    .option('--keep-formats', 'with --input csv, send numbers such as $1,200 as they are written')
     .option('--ignore-partitions', 'ignore the partitions in JSON input, and place records by their keys')
     .option('--transaction', 'write all records in one transaction, so that they become visible together')
     .option('--encode', 'encode JSON values with the latest schema of the subject TOPIC-value')

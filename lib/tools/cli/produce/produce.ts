@@ -165,7 +165,7 @@ async function sendAll(
   if (files.length === 0 && process.stdin.isTTY) say(`Type one record per line, and end with Ctrl-D.`)
   for (const file of files.length === 0 ? ['-'] : files) {
     if (flags.input === 'csv') {
-      for (const { line, key, value } of await (await import('./csv-input.ts')).readCsv(file, flags.keyField)) {
+      for (const { line, key, value } of await (await import('./csv-input.ts')).readCsv(file, flags)) {
         const record = { ...read(value, line), value, ...(key === undefined ? {} : { key }) }
         await producer.append(topic, encoder?.(record, line) ?? record)
         await pace.sent(value.length)

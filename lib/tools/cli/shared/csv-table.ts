@@ -14,9 +14,12 @@ const delimiters = ['\t', ';', ',', '|'] as const
 /** The header and the rows of a file. */
 export interface CsvTable {
   readonly names: readonly string[]
+  readonly delimiter: string
   readonly headerLine: number
   /** The lines of the titles and comments above the header. */
   readonly skippedLines: readonly number[]
+  /** The names of the columns whose values are strings. */
+  readonly textColumns: readonly string[]
   readonly rows: readonly (Row & { readonly json: string })[]
 }
 
@@ -60,14 +63,15 @@ export function readTable(content: string, warn: (note: string) => void): CsvTab
     const odd = cells.findIndex((cell) => !/^-?\d*([.,]\d\d?)?$/.test(cell))
     if (values[odd]?.startsWith('"') === true && cells.some((cell) => /^-?\d+([.,]\d+)?$/.test(cell)))
       warn(`column "${name}" is sent as text, because ${values[odd]} in line ${body[odd]?.line} is not a plain number.`)
-    return [{ name: JSON.stringify(name), values }]
+    return [{ name, key: JSON.stringify(name), values }]
   })
-  const jsonAt = (index: number): string =>
-    `{${columns.map(({ name, values }) => `${name}:${values[index]}`).join(',')}}`
+  const jsonAt = (index: number): string => `{${columns.map(({ key, values }) => `${key}:${values[index]}`).join(',')}}`
   return {
     names,
+    delimiter,
     headerLine: header?.line ?? 1,
     skippedLines: rows.slice(0, Math.max(0, start)).map(({ line }) => line),
+    textColumns: columns.filter(({ values }) => values[0]?.startsWith('"')).map(({ name }) => name),
     rows: body.map((row, index) => ({ ...row, json: jsonAt(index) })),
   }
 }

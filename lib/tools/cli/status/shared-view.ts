@@ -60,7 +60,7 @@ export function sharedView({ health, quorum, topics, forks, nodes }: Observation
   }
 }
 
-/** `health` reports only the cause of a fencing, such as a dead node. Monitors also select `findings` by the fencing. */
+/** `health` reports only the cause of a fencing, such as a dead node. Monitors select `findings` by the fencing. */
 function explainedFencings({ problems }: Assessment, nodes: readonly NodeFacts[]): Assessment['problems'] {
   const isListed = (id: number): boolean =>
     problems.some((problem) => ['fenced', 'fork'].includes(problem.kind) && problem.nodes.includes(id))

@@ -8,8 +8,7 @@ import type { ClusterState } from '../../local-cluster/cluster-state.ts'
 import { say } from '../shared/output.ts'
 import type { UpFlags } from './flags.ts'
 import { describeFault } from '../../../common/fault-text.ts'
-import { isIP } from 'node:net'
-import { isLoopback } from '../../local-cluster/host-listeners.ts'
+import { advertisesUnboundAddress } from '../../local-cluster/advertised-listeners.ts'
 
 const faultsMs = 5000
 
@@ -51,8 +50,9 @@ export function reportOtherTarget({ bootstrap }: ClusterState, { dir }: UpFlags)
 }
 
 /** Warns if the cluster advertises an IP address on which it does not listen. */
-export function reportUnboundAddress({ advertise = '', host }: ClusterState): void {
-  if (isIP(advertise) !== 0 && !isLoopback(advertise) && (host === undefined || isLoopback(host)))
+export function reportUnboundAddress(state: ClusterState): void {
+  const { advertise } = state
+  if (advertisesUnboundAddress(state))
     say(
       `Warning: the cluster listens only on loopback. Unless ${advertise} is forwarded there, also pass --host ${advertise}.`,
     )

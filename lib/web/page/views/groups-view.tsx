@@ -10,6 +10,7 @@ import { count, duration, plural } from '../parts/text.ts'
 import { linkTo, useRoute } from '../route.ts'
 import { useWatch } from '../store.ts'
 import { type RatedGroup, StatusBadge, useRatedGroups } from './group-status.tsx'
+import { profileFlag } from '../console.ts'
 
 const refreshMs = 3000
 
@@ -43,7 +44,8 @@ export function GroupsView() {
       {rows.length > 0 && <Table label="Groups" rows={rows} keyOf={({ groupId }) => groupId} columns={columns} />}
       {listed.data !== undefined && rows.length === 0 && (
         <Empty icon="groups" title={all.length === 0 ? 'No groups yet' : 'No group matches'}>
-          A group appears when a consumer joins it, as with <code>samsa consume orders --group billing</code>.
+          A group appears when a consumer joins it, as with{' '}
+          <code>samsa consume orders --group billing{profileFlag}</code>.
         </Empty>
       )}
       {rated !== undefined && rated.length < all.length && (

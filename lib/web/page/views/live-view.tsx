@@ -12,6 +12,7 @@ import { Timeline } from '../parts/timeline.tsx'
 import { Waiting } from '../parts/waiting.tsx'
 import { linkTo } from '../route.ts'
 import { store, useStore, useWatch } from '../store.ts'
+import { profileFlag } from '../console.ts'
 
 const partitionsPerPage = 12
 /** With more topics than this, finding the busiest one takes too long, so the view starts with the first one. */
@@ -76,7 +77,8 @@ export function LiveView({ chosen }: { readonly chosen: string | undefined }) {
           </div>
           {picture.topics !== undefined && topics.length === 0 && connection !== undefined && (
             <Empty icon="topics" title="No topics yet">
-              <a href={linkTo('topics')}>Create one</a>, or run <code>echo hello | samsa produce orders</code>.
+              <a href={linkTo('topics')}>Create one</a>, or run{' '}
+              <code>echo hello | samsa produce orders{profileFlag}</code>.
             </Empty>
           )}
         </section>

@@ -4,6 +4,7 @@ import { Brand } from '../parts/sidebar.tsx'
 import { fieldOf } from '../parts/text.ts'
 import { Title } from '../parts/title.tsx'
 import { ClusterChoice } from '../parts/cluster-choice.tsx'
+import { consoleSettings } from '../console.ts'
 
 /** Asks for a user name and password. `isWrong` is set if the previous credentials were rejected. */
 export function LoginView({ connection, isWrong }: { readonly connection: Connection; readonly isWrong: boolean }) {
@@ -18,8 +19,12 @@ export function LoginView({ connection, isWrong }: { readonly connection: Connec
       <ClusterChoice view="overview" />
       <Title>Log in</Title>
       <p class="quiet">
-        Use the credentials of a cluster user. <code>samsa user settings admin --for page</code> prints a URL that logs
-        you in.
+        Use the credentials of a cluster user.{' '}
+        {consoleSettings === undefined && (
+          <>
+            <code>samsa user settings admin --for page</code> prints a URL that logs you in.
+          </>
+        )}
       </p>
       <form class="fields" onSubmit={logIn}>
         <label>

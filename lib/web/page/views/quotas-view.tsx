@@ -8,6 +8,7 @@ import { type Column, Table } from '../parts/table.tsx'
 import { duration } from '../parts/text.ts'
 import { useWatch } from '../store.ts'
 import { entityText, limits, QuotaForm, quotaOf } from './quota-form.tsx'
+import { profileFlag } from '../console.ts'
 
 const refreshMs = 5000
 
@@ -36,7 +37,7 @@ export function QuotasView() {
       <Loading state={state} />
       {state.data?.quotas.length === 0 && (
         <Empty icon="quotas" title="No quotas are set">
-          Limit a client with "New quota", or run <code>samsa quota set user app write 10MB</code>.
+          Limit a client with "New quota", or run <code>samsa quota set user app write 10MB{profileFlag}</code>.
         </Empty>
       )}
       {quotas.length > 0 && (

@@ -5,6 +5,7 @@ import { type Change, ChangeButton } from '../parts/change-form.tsx'
 import { Table } from '../parts/table.tsx'
 import { bytes, count, plural } from '../parts/text.ts'
 import { store } from '../store.ts'
+import { profileFlag } from '../console.ts'
 
 const copiesOf = ({ before, replicas }: Move): number => replicas.filter((id) => !before.includes(id)).length
 const change = (before: number, after: number): string =>
@@ -47,7 +48,8 @@ async function plan(): Promise<Change> {
         </pre>
       </details>
       <p class="quiet">
-        Copying is not throttled. To limit its rate, run <code>samsa cluster rebalance --throttle 50MB</code> instead.
+        Copying is not throttled. To limit its rate, run{' '}
+        <code>samsa cluster rebalance --throttle 50MB{profileFlag}</code> instead.
       </p>
     </>
   )

@@ -9,6 +9,7 @@ import { type Column, Table } from '../parts/table.tsx'
 import { count, plural } from '../parts/text.ts'
 import { useWatch } from '../store.ts'
 import { aclKey, aclsOf, DeleteAcl, DeleteUser, NewAcl, type Security, SetPassword } from './security-changes.tsx'
+import { profileFlag } from '../console.ts'
 
 const refreshMs = 5000
 
@@ -35,7 +36,7 @@ export function SecurityView() {
         <Loading state={users} />
         {users.data?.users.length === 0 && (
           <Empty icon="groups" title="No users">
-            Create one with "New user", or run <code>samsa user create app</code>.
+            Create one with "New user", or run <code>samsa user create app{profileFlag}</code>.
           </Empty>
         )}
         {allUsers.length > 0 && (
@@ -56,7 +57,7 @@ export function SecurityView() {
         )}
         {acls.data?.enabled === true && allAcls.length === 0 && (
           <Empty icon="security" title="No ACLs">
-            Create one with "New ACL", or run <code>samsa acl allow app to write orders</code>.
+            Create one with "New ACL", or run <code>samsa acl allow app to write orders{profileFlag}</code>.
           </Empty>
         )}
         {allAcls.length > 0 && (

@@ -12,6 +12,7 @@ import { Waiting } from '../parts/waiting.tsx'
 import { linkTo, useQueryParam, useRoute } from '../route.ts'
 import { useStore, useWatch } from '../store.ts'
 import { NewTopic } from './new-topic.tsx'
+import { profileFlag } from '../console.ts'
 
 const usageMs = 5000
 
@@ -54,7 +55,7 @@ export function TopicsView() {
         <Waiting />
       ) : topics.length === 0 ? (
         <Empty icon="topics" title={open.length === 0 ? 'No topics yet' : 'No topic matches'}>
-          Create one with "New topic", or run <code>echo hello | samsa produce orders</code>.
+          Create one with "New topic", or run <code>echo hello | samsa produce orders{profileFlag}</code>.
         </Empty>
       ) : (
         <>

@@ -1,9 +1,12 @@
 /** Tests CSV files as spreadsheets save them. */
 import t from 'tap'
 import { csvInput } from '../../../../lib/tools/cli/produce/csv-input.ts'
+import { assertThrows } from '../../../support/assertions.ts'
 
 const read = (text: string, notes: string[] = []) =>
-  csvInput(text, 'ID', (note) => notes.push(note)).map(({ key, value }) => `${String(key)} ${String(value)}`)
+  csvInput(text, { keyField: 'ID' }, (note) => notes.push(note)).map(
+    ({ key, value }) => `${String(key)} ${String(value)}`,
+  )
 const clean = 'id,name,price\n007,"Zoë, ""Z""",1.5\n008,Bo,\n'
 const records = ['007 {"id":"007","name":"Zoë, \\"Z\\"","price":1.5}', '008 {"id":"008","name":"Bo","price":null}']
 
@@ -29,5 +32,13 @@ t.test('names the cause if a file is malformed', async (t) => {
     [clean.replace('name', ''), /column 2, which has no name/],
     [clean.replace('id', 'key'), /no column "ID"/],
   ] as const)
-    t.throws(() => read(text), cause)
+    assertThrows(t, () => read(text), cause)
+})
+
+t.test('rejects formatted numbers, unless they are to be kept', async (t) => {
+  for (const cell of ['1,234.5', '1.234,5', '1\u00A0234,5', '$5', '5 €', '5%', '(5)', '5-', '−5', '#DIV/0!', '1.234'])
+    assertThrows(t, () => read(`id;n\na;7\nb;${cell}`), /in line 3, column "n", looks like a formatted/, cell)
+  for (const cell of ['007', '+4912345', '31.01.2026', '10.100.200.1', '1.2.3'])
+    t.strictSame(read(`id;n\na;${cell}`), [`a {"id":"a","n":"${cell}"}`])
+  t.equal(String(csvInput('n\n$5', { keepFormats: true }, () => {})[0].value), '{"n":"$5"}')
 })

@@ -11,6 +11,7 @@ import { credentialsOf } from '../../../../lib/tools/cli/target/credentials.ts'
 import { oauthOptions } from '../../../../lib/tools/common/oauth-properties.ts'
 import { Authority, withoutOpenssl } from '../../../support/certificates.ts'
 import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
+import { assertThrows, assertRejects } from '../../../support/assertions.ts'
 
 t.test('with a server that requires mutual TLS', { skip: withoutOpenssl }, async (t) => {
   const cwd = await temporaryFolder()
@@ -62,7 +63,7 @@ async function stores(t, { cwd, requests, run, path, ca, url }) {
     await registry(120_000)({ method: 'GET', path: '/subjects' })
     t.strictSame(requests.splice(0), ['/subjects Basic dTpw'], key)
     const wrong = { ...storesOf(trust, key), 'security.protocol': 'SSL', 'ssl.truststore.password': 'wrong' }
-    await t.rejects(credentialsOf(wrong, 'f'), /cannot read the store .*password/i)
+    await assertRejects(t, credentialsOf(wrong, 'f'), /cannot read the store .*password/i)
   }
 }
 
@@ -84,6 +85,6 @@ async function tokens(t, { requests, path, ca, url }) {
     )
     t.strictSame(requests.splice(0), ['/token Basic dTpw grant_type=client_credentials&scope=s'])
   }
-  await t.rejects(optionsOf('/other', '', librdkafka).token(), /invalid_client/)
-  t.throws(() => optionsOf('/token', 'clientId="u"'), /no client secret/)
+  await assertRejects(t, optionsOf('/other', '', librdkafka).token(), /invalid_client/)
+  assertThrows(t, () => optionsOf('/token', 'clientId="u"'), /no client secret/)
 }
