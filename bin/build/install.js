@@ -1,6 +1,6 @@
 /**
  * Installs packages in the versions of package-lock.json, unless they are already installed. The argument `build`
- * selects the dependencies and the compilers, and `all` adds the packages for tests.
+ * selects the product's libraries and the compilers, and `all` adds the packages for tests.
  *
  * The command `samsa` and running nodes use this clone's node_modules. The packages are therefore installed in a
  * staging folder, which replaces node_modules only after the installation has succeeded.
@@ -9,15 +9,16 @@ import { spawnSync } from 'node:child_process'
 import { copyFileSync, existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { refusal } from '../runtime/node-version.cjs'
+import { bundledPackages } from './bundled-packages.js'
 import { npmCommand } from './npm.js'
 
 const readJson = (path) => JSON.parse(readFileSync(path, 'utf8'))
 const { dependencies, optionalDependencies, devDependencies } = readJson('package.json')
-const compilers = ['esbuild', 'typescript-7']
+const forBuild = ['esbuild', 'typescript-7', ...bundledPackages]
 
 // A clone that already has the packages for tests keeps them.
 const needsAll = process.argv[2] === 'all' || existsSync('node_modules/tap')
-const wanted = Object.entries(devDependencies).filter(([name]) => needsAll || compilers.includes(name))
+const wanted = Object.entries(devDependencies).filter(([name]) => needsAll || forBuild.includes(name))
 const manifest = { dependencies, optionalDependencies, devDependencies: Object.fromEntries(wanted) }
 
 function isUpToDate() {

@@ -261,7 +261,7 @@ export function packages(dependencies: ReadonlySet<string>): Rule {
         if (!within(file.path, homes)) return [`${where}: package ${name} may be imported only in ${homes.join(', ')}`]
         return one.typeOnly || dependencies.has(name)
           ? []
-          : [`${where}: package ${name} is not among the dependencies in package.json`]
+          : [`${where}: package ${name} is neither a dependency nor listed in bin/build/bundled-packages.js`]
       }),
     )
 }

@@ -25,6 +25,7 @@ import {
 } from './rules.ts'
 import { filesBelow, parse, readSources } from './source-tree.ts'
 import { durableWrites } from './durable-writes.ts'
+import { bundledPackages } from '../../bin/build/bundled-packages.js'
 
 const sources = readSources()
 const manifest = JSON.parse(readFileSync('package.json', 'utf8')) as {
@@ -43,7 +44,7 @@ const rules: Readonly<Record<string, Rule>> = {
   '--help does not load the client': lazyCommands,
   'pure folders have no side effects, and shells receive the clock and randomness as dependencies': purity,
   'only lib/platform depends on the operating system': portability,
-  'packages are imported only in their allowed folders': packages(dependencies),
+  'packages are imported only in their allowed folders': packages(new Set([...dependencies, ...bundledPackages])),
   'files have a header, and are within the line limit': fileSize,
   'commands and tools write files durably': durableWrites,
   'functions are short': functionSize,
