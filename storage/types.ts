@@ -266,7 +266,7 @@ export interface LogStore {
    * wrong order. Calls `progress` with the number of bytes read so far. Resolves with all faults found.
    */
   verify(topicPartition: TopicPartition, progress: (bytes: number) => void): Promise<readonly LogFault[]>
-  /** Like `verify`, for about a megabyte of batches. The end offset is Infinity if there is nothing at or after `from`. */
+  /** Like `verify`, for about a megabyte of batches. The end offset is Infinity if no batch is at or after `from`. */
   verifyFrom(topicPartition: TopicPartition, from: Offset): Promise<VerifiedRange>
   /** Returns the scrubber's saved progress, unless it is missing or corrupt. */
   scrubProgress(): ScrubProgress | undefined

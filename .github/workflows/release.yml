@@ -72,6 +72,8 @@ jobs:
           pattern: executable-*
           path: release
           merge-multiple: true
+      # The bundled libraries are development dependencies, so the audit must include those.
+      - run: npm audit --include=dev --audit-level=high
       - run: npm pack --pack-destination release
       - run: sha256sum samsa-* >SHA256SUMS
         working-directory: release

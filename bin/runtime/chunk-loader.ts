@@ -8,6 +8,27 @@ import { type Chunk, CodeCache } from './code-cache.ts'
 /** V8 compiles a function when it is first called, and runs differ. This many successful runs add their functions. */
 const wantedRuns = 2
 
+/** The built-in modules that many chunks import, but that most runs never use. */
+const lazyModules: readonly string[] = ['node:child_process', 'node:crypto', 'node:dgram', 'node:tls']
+
+/** Returns a read-only view of a module, which loads the module on its first use. */
+function lazily(name: string): object {
+  let loaded: object | undefined
+  const load = (): object => (loaded ??= require(name) as object)
+  return new Proxy(
+    {},
+    {
+      get: (_, key): unknown => Reflect.get(load(), key),
+      has: (_, key) => key in load(),
+      ownKeys: () => Reflect.ownKeys(load()),
+      getOwnPropertyDescriptor(_, key) {
+        const descriptor = Reflect.getOwnPropertyDescriptor(load(), key)
+        return descriptor && { ...descriptor, configurable: true }
+      },
+    },
+  )
+}
+
 /** The chunks of one entry point. */
 export class ChunkLoader {
   /** Identifies the V8 version, its flags and the CPU. */
@@ -25,7 +46,7 @@ export class ChunkLoader {
 
   /** Implements `require` for the chunks, which have no import cycles. */
   readonly load = (request: string): unknown => {
-    if (!request.startsWith('./')) return require(request)
+    if (!request.startsWith('./')) return lazyModules.includes(request) ? lazily(request) : require(request)
     const name = request.slice(2)
     if (!this.#exports.has(name)) {
       const module = { exports: {} }
@@ -46,8 +67,10 @@ export class ChunkLoader {
     this.#cache.save(earlierRuns + Number(addsRun), () => {
       const chunks = new Map<string, Chunk>()
       // If a file has changed since it was loaded, its earlier modification time invalidates the entry.
-      for (const [name, { script, mtimeMs }] of this.#scripts)
-        chunks.set(name, { source: readFileSync(pathOf(name)), code: script.createCachedData(), mtimeMs })
+      for (const [name, { script, mtimeMs }] of this.#scripts) {
+        const source = this.#cache.get(name)?.source ?? readFileSync(pathOf(name))
+        chunks.set(name, { source, code: script.createCachedData(), mtimeMs })
+      }
       return chunks
     })
   }
@@ -67,8 +90,9 @@ export class ChunkLoader {
 const [prefix, suffix] = [Buffer.from('(function (module, require, __filename) {'), Buffer.from('\n})')]
 
 /**
- * Replaces esbuild's getters with plain properties, which makes calls between chunks faster. A lint rule forbids mutable
- * exports, but esbuild initializes a module lazily if a CommonJS package uses it, so such a chunk keeps its getters.
+ * Replaces esbuild's getters with plain properties, which makes calls between chunks faster. A lint rule forbids
+ * mutable exports, but esbuild initializes a module lazily if a CommonJS package uses it, so such a chunk keeps its
+ * getters.
  */
 function withPlainProperties(exported: object): object {
   const copy = { __esModule: true, ...exported }

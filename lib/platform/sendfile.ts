@@ -51,7 +51,7 @@ export function isCached(file: number, position: number, bytes: number): boolean
   return status === 0 && !pages.includes(0)
 }
 
-/** Sends a cached range to a non-blocking socket. Returns the bytes sent, which are 0 if the socket is full or failed. */
+/** Sends a cached range to a non-blocking socket. Returns the bytes sent, or 0 if the socket is full or failed. */
 export function sendfile(socket: number, file: number, position: number, bytes: number): number {
   if (libc === undefined) return 0
   const pointer = Buffer.allocUnsafe(8)

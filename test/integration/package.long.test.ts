@@ -12,6 +12,9 @@ import { runChild } from '../support/children.ts'
 import { installing as env, isOffline, lockedVersions, packSamsa } from '../support/packed.ts'
 import { pageSection } from '../support/pages.ts'
 import { removeFolder, startNodeProcess, temporaryFolder } from '../support/node-process.ts'
+import { bundledPackages } from '../../bin/build/bundled-packages.js'
+import { awsEnvironment } from '../tools/backup/aws-environment.ts'
+import { startMoto, withoutMoto } from '../tools/backup/moto.ts'
 
 /** A user's TypeScript file. It has a deliberate type error, because without declarations everything would compile. */
 const typedUse = `
@@ -85,6 +88,7 @@ t.test('the package contains the files that users need, and no others', async (t
   for (const path of [
     'dist/bin/samsa.js',
     'dist/LICENSES.txt',
+    'dist/sbom.cdx.json',
     'LICENSE',
     'llms.txt',
     'node_modules/classic-level/binding.js',
@@ -103,8 +107,36 @@ t.test('the package contains the files that users need, and no others', async (t
   t.end()
 })
 
+const elsewhere = join(folder, 'elsewhere')
+const link = join(elsewhere, 'node_modules/.bin/samsa')
+
+async function checkContents(t) {
+  const megabytes = Number.parseInt((await runChild('du', ['-sk', 'node_modules'], { cwd: elsewhere })).stdout) / 1024
+  t.ok(megabytes <= 40, `the installation takes ${megabytes.toFixed(1)} MB`)
+  const { components } = JSON.parse(await readFile(join(elsewhere, 'node_modules/samsa/dist/sbom.cdx.json'), 'utf8'))
+  const { devDependencies } = JSON.parse(await readFile('package.json', 'utf8'))
+  const listed = new Set(components.map(({ name, version }) => `${name}@${version}`))
+  const missing = bundledPackages.filter((name) => !listed.has(`${name}@${devDependencies[name]}`))
+  t.strictSame(missing, [], 'the SBOM lists the bundled libraries')
+}
+
+/** The libraries for certificates and for S3 exist only inside the bundle. */
+async function backUpSecureCluster(t) {
+  const options = { cwd: elsewhere, env: { ...env, ...awsEnvironment(await startMoto(t)) } }
+  const samsa = (words) => runChild(link, words.split(' '), options)
+  t.teardown(() => samsa('down --wipe'))
+  for (const words of [
+    'up --secure --nodes 1 --port 0 --timeout 300',
+    'topic create orders',
+    'backup s3://backups/installed',
+    'backup verify s3://backups/installed',
+  ]) {
+    const { code, stderr } = await samsa(words)
+    t.equal(code, 0, `samsa ${words}\n${stderr}`)
+  }
+}
+
 t.test('the package works after npm install', async (t) => {
-  const elsewhere = join(folder, 'elsewhere')
   await mkdir(elsewhere)
   await writeFile(join(elsewhere, 'package.json'), JSON.stringify({ name: 'elsewhere', private: true, overrides }))
   const installed = await runChild('npm', ['install', '--prefer-offline', '--no-package-lock', tarball], {
@@ -117,7 +149,8 @@ t.test('the package works after npm install', async (t) => {
   }
   assertMatch(t, installed, { code: 0, stderr: /^$/ }, 'without warnings')
   const { version } = JSON.parse(await readFile('package.json', 'utf8')) as { readonly version: string }
-  const link = join(elsewhere, 'node_modules/.bin/samsa')
+  await checkContents(t)
+  await t.test('TLS and S3', { skip: withoutMoto }, backUpSecureCluster)
   t.ok(existsSync(link), 'samsa is a command')
   const said = await runChild(link, ['--version'], { cwd: elsewhere, env })
   assertMatch(t, { code: said.code, stdout: said.stdout.trim() }, { code: 0, stdout: version }, 'samsa --version')

@@ -13,7 +13,7 @@ const nodeStart = [
 
 /** The other folders, or individual files, that each folder may import. Every source folder must be listed here. */
 export const mayImport: Readonly<Record<string, readonly string[]>> = {
-  bin: ['lib/tools/cli'],
+  bin: ['lib/tools/cli', 'lib/tools/testing/index.ts'],
   raft: ['lib/common'],
   storage: ['lib/common', 'lib/io', 'lib/platform'],
   'lib/platform': [],

@@ -76,6 +76,7 @@ export const specifiers: Rule = (files) => {
   return files.flatMap((file) =>
     file.imports.flatMap((one) => {
       if (one.target === undefined || known.has(one.target)) return []
+      if (file.path.startsWith('test/') && one.target === 'bin/build/bundled-packages.js') return []
       // The test runner shares code and data with the build scripts, which are plain JavaScript.
       if (file.path.startsWith('test/support/runner/') && /^bin\/build\/|\.json$/.test(one.target)) return []
       return [`${file.path}:${one.line}: '${one.specifier}' is not a source file; use the full path, including .ts`]
