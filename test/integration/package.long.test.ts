@@ -13,7 +13,7 @@ import { installing as env, isOffline, lockedVersions, packSamsa } from '../supp
 import { pageSection } from '../support/pages.ts'
 import { removeFolder, startNodeProcess, temporaryFolder } from '../support/node-process.ts'
 import { bundledPackages } from '../../bin/build/bundled-packages.js'
-import { awsEnvironment } from '../tools/backup/aws-environment.ts'
+import { awsEnvironment, testKeys } from '../tools/backup/aws-environment.ts'
 import { startMoto, withoutMoto } from '../tools/backup/moto.ts'
 
 /** A user's TypeScript file. It has a deliberate type error, because without declarations everything would compile. */
@@ -122,7 +122,7 @@ async function checkContents(t) {
 
 /** The libraries for certificates and for S3 exist only inside the bundle. */
 async function backUpSecureCluster(t) {
-  const options = { cwd: elsewhere, env: { ...env, ...awsEnvironment(await startMoto(t)) } }
+  const options = { cwd: elsewhere, env: { ...process.env, ...testKeys, ...awsEnvironment(await startMoto(t)) } }
   const samsa = (words) => runChild(link, words.split(' '), options)
   t.teardown(() => samsa('down --wipe'))
   for (const words of [

@@ -4,6 +4,7 @@
  */
 import { cp, readdir, readFile, symlink, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
+import { transform } from 'esbuild'
 import type { Test } from 'tap'
 import { removeFolder, temporaryFolder } from '../support/node-process.ts'
 import type { OtherSystem } from '../support/page-run.ts'
@@ -31,9 +32,11 @@ export async function imitateMacOs(t: Test, original: string): Promise<OtherSyst
   ])
   const unused = new Set(edits.keys())
   const chunks = (await readdir(join(folder, 'dist/bin'))).map((name) => join(folder, 'dist/bin', name))
-  for (const path of chunks) {
+  for (const path of chunks.filter((name) => name.endsWith('.js'))) {
     const pattern = /process\.platform|(?<=["`])(\/proc\b|\/usr\/sbin\/sysctl|\/tmp\/samsa-)/g
-    const edited = (await readFile(path, 'utf8')).replaceAll(pattern, (text) => {
+    // The build breaks its lines anywhere, even inside strings.
+    const { code } = await transform(await readFile(path, 'utf8'))
+    const edited = code.replaceAll(pattern, (text) => {
       unused.delete(text)
       return edits.get(text) ?? text
     })
