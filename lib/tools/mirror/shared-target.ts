@@ -2,7 +2,7 @@
 import { offsetsByGroup } from '../../client/admin/offsets-by-group.ts'
 import type { NamedPartition } from '../../client/topic-partition.ts'
 import { type Millis, zeroUuid } from '../../common/ids.ts'
-import { inTarget, isMirrorOffset, isOwnGroup, type Route } from './route.ts'
+import { inTarget, isMirrorOffset, isOwnGroup, parkingGroup, type Route } from './route.ts'
 import { parsePosition } from './stored-position.ts'
 
 const timeoutMs: Millis = 30_000
@@ -12,7 +12,13 @@ const timeoutMs: Millis = 30_000
  * source, they could circulate forever. Throws KafkaError.
  */
 export async function toleratesOtherRecords(route: Route, { topic }: NamedPartition): Promise<boolean> {
-  const groups = await offsetsByGroup(route.source, new Set([topic]), timeoutMs)
+  // A note only shows that a mirror in the opposite direction has failed, and not that it has written anything.
+  const groups = await offsetsByGroup(
+    route.source,
+    new Set([topic]),
+    timeoutMs,
+    (id) => id !== parkingGroup(route.groupId),
+  )
   return groups
     .filter(({ offsets, error }) => offsets.length > 0 || error !== undefined)
     .every(

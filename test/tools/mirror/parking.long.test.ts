@@ -213,6 +213,17 @@ t.test('the status fails after a rollback only once the source has records that 
   assertMatch(t, await status('idle'), { code: 6, topics, problems: [containing('was rolled back')] })
 })
 
+t.test('a rejected mirror in the opposite direction does not keep a mirror from sharing its target', async (t) => {
+  const line = `mirror ${route} --topics shared -e`
+  await source.send('shared', 'a')
+  await samsa(line)
+  assertMatch(t, await samsa(`mirror ${back} --topics shared -e`), { code: 6 })
+  await Promise.all([target.send('shared', 'other'), source.send('shared', 'b')])
+  assertMatch(t, await samsa(line), { code: 0 })
+  await target.settled('shared')
+  t.strictSame(await target.values('shared'), ['a', 'other', 'b'])
+})
+
 t.test('opens a copy without its source', async (t) => {
   await source.send('orphan', 'a')
   await samsa(mirror('orphan'))
