@@ -1,6 +1,7 @@
 /** Reads messages in the formats v0 and v1. */
 import t from 'tap'
 import { decodeBatch, fetchedBatches } from '../../lib/client/consumer/fetched-batches.ts'
+import { assertThrows } from '../support/assertions.ts'
 
 /**
  * Twelve sets of three records with a gap, written by MemoryRecordsBuilder of Kafka 4.4: v0, v1, and v1 with
@@ -56,5 +57,9 @@ t.test('keeps offsets, timestamps, keys and values, from any start', async (t) =
 t.test('names a corrupt message by topic, partition and offset', async (t) => {
   const corrupt = Buffer.from(segment)
   corrupt[corrupt.length - 1] ^= 1
-  t.throws(() => read(corrupt, 0), /Partition 2 of "old" .* format v1 \(wrong checksum\), at or before offset 47/)
+  assertThrows(
+    t,
+    () => read(corrupt, 0),
+    /Partition 2 of "old" .* format v1 \(wrong checksum\), at or before offset 47/,
+  )
 })

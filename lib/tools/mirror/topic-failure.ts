@@ -52,7 +52,7 @@ export function isTemporary(error: unknown): boolean {
   return exitCode === exit.unreachable || isTransient(cause)
 }
 
-/** Runs idempotent work for all topics together, and bisects them if it fails. Returns the failures of single topics. */
+/** Runs idempotent work for all topics together, and bisects them if it fails. Returns the failures by topic. */
 export async function isolateFailures(
   topics: readonly string[],
   work: (topics: readonly string[]) => Promise<void>,

@@ -1,5 +1,5 @@
 /**
- * `npm run test:migration`: follows docs/moving.md from Apache Kafka to Samsa, back and forth again, while mirrors and a
+ * `npm run test:migration`: follows docs/moving.md from Kafka to Samsa, back and forth again, while mirrors and a
  * target node are killed. Kafka's own verification tools and a Kafka Streams application judge the result.
  */
 import { isDeepStrictEqual } from 'node:util'

@@ -1,5 +1,5 @@
 /**
- * Draws histories of migrations, rollbacks, mistakes and kills. Exit code 0 must mean equal logs, and the printed advice
+ * Draws histories of migrations, rollbacks, mistakes and kills. Exit code 0 must mean equal logs, and the advice
  * must lead to a finished migration in which a group has processed every record.
  */
 import assert from 'node:assert/strict'
