@@ -13,7 +13,7 @@ const nodeStart = [
 
 /** The other folders, or individual files, that each folder may import. Every source folder must be listed here. */
 export const mayImport: Readonly<Record<string, readonly string[]>> = {
-  bin: ['lib/tools/cli'],
+  bin: ['lib/tools/cli', 'lib/tools/testing/index.ts'],
   raft: ['lib/common'],
   storage: ['lib/common', 'lib/io', 'lib/platform'],
   'lib/platform': [],
@@ -68,6 +68,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/controller',
     'lib/node/metadata',
     'lib/node/registry',
+    'lib/platform/sendfile.ts',
     'storage/types.ts',
     'lib/node/coordinator/transactions/requests.ts',
     'lib/node/coordinator/transactions/transaction.ts',

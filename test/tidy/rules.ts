@@ -76,6 +76,7 @@ export const specifiers: Rule = (files) => {
   return files.flatMap((file) =>
     file.imports.flatMap((one) => {
       if (one.target === undefined || known.has(one.target)) return []
+      if (file.path.startsWith('test/') && one.target === 'bin/build/bundled-packages.js') return []
       // The test runner shares code and data with the build scripts, which are plain JavaScript.
       if (file.path.startsWith('test/support/runner/') && /^bin\/build\/|\.json$/.test(one.target)) return []
       return [`${file.path}:${one.line}: '${one.specifier}' is not a source file; use the full path, including .ts`]
@@ -261,7 +262,7 @@ export function packages(dependencies: ReadonlySet<string>): Rule {
         if (!within(file.path, homes)) return [`${where}: package ${name} may be imported only in ${homes.join(', ')}`]
         return one.typeOnly || dependencies.has(name)
           ? []
-          : [`${where}: package ${name} is not among the dependencies in package.json`]
+          : [`${where}: package ${name} is neither a dependency nor listed in bin/build/bundled-packages.js`]
       }),
     )
 }

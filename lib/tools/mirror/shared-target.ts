@@ -2,7 +2,7 @@
 import { offsetsByGroup } from '../../client/admin/offsets-by-group.ts'
 import type { NamedPartition } from '../../client/topic-partition.ts'
 import { type Millis, zeroUuid } from '../../common/ids.ts'
-import { inTarget, isMirrorOffset, isOwnGroup, type Route } from './route.ts'
+import { inTarget, isMirrorOffset, isOwnGroup, parkingGroup, type Route } from './route.ts'
 import { parsePosition } from './stored-position.ts'
 
 const timeoutMs: Millis = 30_000
@@ -12,10 +12,19 @@ const timeoutMs: Millis = 30_000
  * source, they could circulate forever. Throws KafkaError.
  */
 export async function toleratesOtherRecords(route: Route, { topic }: NamedPartition): Promise<boolean> {
-  const groups = await offsetsByGroup(route.source, new Set([topic]), timeoutMs)
+  // A note only shows that a mirror in the opposite direction has failed, and not that it has written anything.
+  const groups = await offsetsByGroup(
+    route.source,
+    new Set([topic]),
+    timeoutMs,
+    (id) => id !== parkingGroup(route.groupId),
+  )
   return groups
     .filter(({ offsets, error }) => offsets.length > 0 || error !== undefined)
-    .every(({ groupId, offsets }) => !offsets.some(isMirrorOffset) && (isOwnGroup(route, groupId) || !route.translates(groupId)))
+    .every(
+      ({ groupId, offsets }) =>
+        !offsets.some(isMirrorOffset) && (isOwnGroup(route, groupId) || !route.translates(groupId)),
+    )
 }
 
 /**
@@ -24,7 +33,12 @@ export async function toleratesOtherRecords(route: Route, { topic }: NamedPartit
  */
 export async function isFilledByOtherSources(route: Route, from: NamedPartition): Promise<boolean> {
   const { id } = await route.source.topic(from.topic)
-  const groups = await offsetsByGroup(route.target, new Set([inTarget(route, from).topic]), timeoutMs, (groupId) => !isOwnGroup(route, groupId))
+  const groups = await offsetsByGroup(
+    route.target,
+    new Set([inTarget(route, from).topic]),
+    timeoutMs,
+    (groupId) => !isOwnGroup(route, groupId),
+  )
   const sources = groups
     .flatMap(({ offsets }) => offsets.filter(({ partition }) => partition === from.partition).map(parsePosition))
     .filter(({ offsets, topicId }) => offsets !== undefined && topicId !== zeroUuid)

@@ -5,8 +5,9 @@ import { listOffsets } from '../../../lib/client/admin/offsets.ts'
 import { Consumer } from '../../../lib/client/index.ts'
 import { zeroUuid } from '../../../lib/common/ids.ts'
 import { buildBatch } from '../../../lib/protocol/records/batch-builder.ts'
+import { reservationFor } from '../../../lib/tools/mirror/route.ts'
 import { compareLookups } from '../../../lib/tools/mirror/time-lookups.ts'
-import { assertMatch, assertRejects, containing } from '../../support/assertions.ts'
+import { assertMatch, containing } from '../../support/assertions.ts'
 import { startChild } from '../../support/children.ts'
 import { runCommand } from '../../support/commands.ts'
 import { program } from '../../support/node-process.ts'
@@ -38,10 +39,15 @@ t.test('a running mirror outlives deleted and recreated topics, and resumes one 
   await arrives('scratch', 'a')
   for (const topic of ['gone', 'scratch']) await source.admin.deleteTopic(topic)
   await source.send('scratch', 'new')
-  await until('both are parked', () => ['gone', 'scratch'].every((name) => running.stderr().includes(`"${name}" is parked`)))
+  await until('both are parked', () =>
+    ['gone', 'scratch'].every((name) => running.stderr().includes(`"${name}" is parked`)),
+  )
   await source.send('orders', 'b')
   await arrives('orders', 'b')
-  assertMatch(t, await status('orders,scratch'), { code: 6, topics: [{ parked: false }, { state: 'foreign', phase: 'recreated', parked: true }] })
+  assertMatch(t, await status('orders,scratch'), {
+    code: 6,
+    topics: [{ parked: false }, { state: 'foreign', phase: 'recreated', parked: true }],
+  })
   assertMatch(t, await status('orders,scratch --exclude scratch'), { code: 0, topics: [{ topic: 'orders' }] })
   await followAdvice(samsa, `mirror status ${route} --topics scratch`)
   await arrives('scratch', 'new')
@@ -60,36 +66,44 @@ t.test('rejected records and conflicting configs park their topics until the cau
   await target.settled('small')
   t.strictSame(await target.values('small'), ['a', 'b'])
   assertMatch(t, await status('large,small,table'), {
-    code: 6,
-    problems: [containing('cleanup.policy=delete in the target'), containing('cannot copy large/0 from offset 1 on')],
+    code: 3,
+    topics: [
+      { reason: containing('cannot copy large/0 from offset 1 on') },
+      { reason: null },
+      { reason: containing('cleanup.policy=delete in the target') },
+    ],
   })
   assertMatch(t, await samsa(`${line} -c cleanup.policy=delete`), { code: 0 })
   assertMatch(t, await status('large,small,table'), { code: 0, lag: 0 })
 })
 
-t.test('a truncated topic stays parked, and its reset rewinds a moved group only to the first difference', async (t) => {
-  await source.send('cut', 'a', 'b', 'c')
-  await source.commit('slow', 'cut', 1)
-  await samsa(mirror('cut'))
-  await plant(target.client, 'cut', [at(3, 'lost')])
-  await Promise.all([target.commit('slow', 'cut', 2), target.commit('fast', 'cut', 3)])
-  assertMatch(t, await samsa(mirror('cut')), failure(6, 'was truncated'))
-  await source.send('cut', 'd', 'e')
-  assertMatch(t, await samsa(mirror('cut')), failure(6, 'was truncated'), 'although the source has grown again')
+t.test(
+  'a truncated topic stays parked, and its reset rewinds a moved group only to the first difference',
+  async (t) => {
+    await source.send('cut', 'a', 'b', 'c')
+    await source.commit('slow', 'cut', 1)
+    await samsa(mirror('cut'))
+    await plant(target.client, 'cut', [at(3, 'lost')])
+    await Promise.all([target.commit('slow', 'cut', 2), target.commit('fast', 'cut', 3)])
+    assertMatch(t, await samsa(mirror('cut')), failure(6, 'was truncated'))
+    await source.send('cut', 'd', 'e')
+    assertMatch(t, await samsa(mirror('cut')), failure(6, 'was truncated'), 'although the source has grown again')
+    assertMatch(t, await status('cut'), { code: 6, topics: [{ parked: true }] })
 
-  const reset = `mirror reset ${route} --topics cut`
-  const member = new Consumer({ bootstrapServers: target.bootstrapServers, groupId: 'fast', topics: ['cut'] })
-  await new Promise((resolve) => void member.forEach(resolve))
-  assertMatch(t, await samsa(`${reset} --yes`), failure(6, 'group "fast" has members'))
-  await member.close()
-  await target.commit('fast', 'cut', 4)
-  assertMatch(t, await samsa(reset), failure(2, 'discard offsets 3 to 3 of cut/0'))
-  assertMatch(t, await samsa(`${reset} --dry-run`), { code: 0, stdout: containing('group "slow" to offset 2') })
-  t.strictSame([await source.offsets('slow'), await target.values('cut')], [[1], ['a', 'b', 'c', 'lost']])
-  assertMatch(t, await followAdvice(samsa, mirror('cut')), { code: 0 })
-  t.strictSame(await logOf(target.client, 'cut'), await logOf(source.client, 'cut'))
-  t.strictSame([await target.offsets('slow'), await target.offsets('fast')], [[2], [3]])
-})
+    const reset = `mirror reset ${route} --topics cut`
+    const member = new Consumer({ bootstrapServers: target.bootstrapServers, groupId: 'fast', topics: ['cut'] })
+    await new Promise((resolve) => void member.forEach(resolve))
+    assertMatch(t, await samsa(`${reset} --yes`), failure(6, 'group "fast" has members'))
+    await member.close()
+    await target.commit('fast', 'cut', 4)
+    assertMatch(t, await samsa(reset), failure(2, 'discard offsets 3 to 3 of cut/0'))
+    assertMatch(t, await samsa(`${reset} --dry-run`), { code: 0, stdout: containing('group "slow" to offset 2') })
+    t.strictSame([await source.offsets('slow'), await target.values('cut')], [[1], ['a', 'b', 'c', 'lost']])
+    assertMatch(t, await followAdvice(samsa, mirror('cut')), { code: 0 })
+    t.strictSame(await logOf(target.client, 'cut'), await logOf(source.client, 'cut'))
+    t.strictSame([await target.offsets('slow'), await target.offsets('fast')], [[2], [3]])
+  },
+)
 
 t.test('a reset never deletes the original, or an unrelated topic', async (t) => {
   await Promise.all([source.send('precious', 'a'), source.send('unrelated', 'a'), target.send('unrelated', 'b')])
@@ -135,10 +149,18 @@ t.test('the batches that fill gaps change neither lookups by time nor retention'
   await plant(target.client, 'gaps', [at(0, 'a', 1000)], 2)
   await plant(target.client, 'gaps', [at(2, 'b', 2000), at(3, 'c', 3000)], 5)
   const maxTimestamp = -3
-  for (const [timestamp, offset] of [[1500, 2], [3000, 3], [3001, -1], [maxTimestamp, 3]])
+  for (const [timestamp, offset] of [
+    [1500, 2],
+    [3000, 3],
+    [3001, -1],
+    [maxTimestamp, 3],
+  ])
     assertMatch(t, await listOffsets(target.client, [{ topic: 'gaps', partition: 0, timestamp }], 60_000), [{ offset }])
   await samsa(`config unset topic gaps samsa.restoring -b ${target.bootstrapServers}`)
-  await until('the records of 1970 expire', async () => (await logOf(target.client, 'gaps').catch(() => undefined))?.start === 5)
+  await until(
+    'the records of 1970 expire',
+    async () => (await logOf(target.client, 'gaps').catch(() => undefined))?.start === 5,
+  )
 })
 
 t.test('the comparison of lookups finds a marker that makes only the copy start too early', async (t) => {
@@ -148,22 +170,58 @@ t.test('the comparison of lookups finds a marker that makes only the copy start 
   await target.admin.createTopic('times')
   await (await openTransaction(target.client, 'times', 'aborted')).abort()
   await target.settled('times')
-  await target.producer.send('times', [{ value: 'a', timestamp: oldest }, { value: 'b', timestamp: oldest + 10 }])
+  await target.producer.send('times', [
+    { value: 'a', timestamp: oldest },
+    { value: 'b', timestamp: oldest + 10 },
+  ])
   const compare = (from, to) =>
     compareLookups(
       { source: from.client, target: to.client, groupId: '', rename: (topic) => topic, translates: () => false },
       [{ topic: 'times', partition: 0, end: 4, oldest, newest: oldest + 10 }],
       60_000,
     )
-  await assertRejects(t, compare(source, target), /finds offset 3 in the source, but 0 in the target/)
-  await compare(target, source)
+  assertMatch(t, await compare(source, target), [
+    { message: containing('finds offset 3 in the source, but 0 in the target') },
+  ])
+  t.strictSame(await compare(target, source), [])
+
+  const reservation = reservationFor(
+    (await source.client.metadata([])).clusterId,
+    (await source.client.topic('times')).id,
+  )
+  await samsa(`config set topic times samsa.restoring=${reservation} -b ${target.bootstrapServers}`)
+  const { code, stdout, stderr } = await samsa(`${cutover('times')} --yes --json`)
+  assertMatch(t, { code, stderr }, failure(0, 'samsa mirror reset'), 'the cutover only warns')
+  assertMatch(t, JSON.parse(stdout), { topics: ['times'], warnings: [containing('a lookup of timestamp')] })
 })
 
-t.test('without a terminal, the cutover accepts a piped answer, but never asks or waits for one', async (t) => {
+t.test('without a terminal, the cutover reads a piped answer, but does not wait for it forever', async (t) => {
   await source.send('scripted', 'a')
-  const child = await start(cutover('scripted'))
-  t.strictSame([(await child.ended).code, child.stderr().includes('enter "yes"')], [2, false])
-  assertMatch(t, await samsa(cutover('scripted'), 'yes\n'), { code: 0 })
+  const child = await start(`${cutover('scripted')} --answer-timeout 0.1`)
+  t.equal((await child.ended).code, 2)
+  assertMatch(t, await samsa(cutover('scripted'), 'no\n'), failure(1, 'no topic was opened'))
+  assertMatch(t, await samsa(cutover('scripted'), 'yes\n'), { code: 0, stdout: containing('Opened scripted') })
+})
+
+t.test('the status fails after a rollback only once the source has records that the copy lacks', async (t) => {
+  await source.send('idle', 'a')
+  await samsa(`${cutover('idle')} --yes`)
+  await samsa(`mirror ${back} --topics idle -e`)
+  const topics = [{ state: 'cut-over', phase: 'rolled-back' }]
+  assertMatch(t, await status('idle'), { code: 0, topics, problems: [] })
+  await source.send('idle', 'b')
+  assertMatch(t, await status('idle'), { code: 6, topics, problems: [containing('was rolled back')] })
+})
+
+t.test('a rejected mirror in the opposite direction does not keep a mirror from sharing its target', async (t) => {
+  const line = `mirror ${route} --topics shared -e`
+  await source.send('shared', 'a')
+  await samsa(line)
+  assertMatch(t, await samsa(`mirror ${back} --topics shared -e`), { code: 6 })
+  await Promise.all([target.send('shared', 'other'), source.send('shared', 'b')])
+  assertMatch(t, await samsa(line), { code: 0 })
+  await target.settled('shared')
+  t.strictSame(await target.values('shared'), ['a', 'other', 'b'])
 })
 
 t.test('opens a copy without its source', async (t) => {

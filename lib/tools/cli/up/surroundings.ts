@@ -8,8 +8,7 @@ import type { ClusterState } from '../../local-cluster/cluster-state.ts'
 import { say } from '../shared/output.ts'
 import type { UpFlags } from './flags.ts'
 import { describeFault } from '../../../common/fault-text.ts'
-import { isIP } from 'node:net'
-import { isLoopback } from '../../local-cluster/host-listeners.ts'
+import { advertisesUnboundAddress } from '../../local-cluster/advertised-listeners.ts'
 
 const faultsMs = 5000
 
@@ -41,7 +40,8 @@ export async function reportRunningNodes(state: ClusterState, started: readonly 
 /** Warns if a variable sends the commands that `up` suggests to another cluster. */
 export function reportOtherTarget({ bootstrap }: ClusterState, { dir }: UpFlags): void {
   const { SAMSA_BOOTSTRAP: addresses, SAMSA_PROFILE: profile, SAMSA_DIR: named } = process.env
-  const isOwn = (address: string): boolean => bootstrap.split(',').includes(address.replace(/^localhost:/, '127.0.0.1:'))
+  const isOwn = (address: string): boolean =>
+    bootstrap.split(',').includes(address.replace(/^localhost:/, '127.0.0.1:'))
   if (addresses) {
     if (!addresses.split(',').some(isOwn))
       say(`Warning: commands will use ${addresses} instead of this cluster, until you unset SAMSA_BOOTSTRAP.`)
@@ -50,7 +50,10 @@ export function reportOtherTarget({ bootstrap }: ClusterState, { dir }: UpFlags)
 }
 
 /** Warns if the cluster advertises an IP address on which it does not listen. */
-export function reportUnboundAddress({ advertise = '', host }: ClusterState): void {
-  if (isIP(advertise) !== 0 && !isLoopback(advertise) && (host === undefined || isLoopback(host)))
-    say(`Warning: the cluster listens only on loopback. Unless ${advertise} is forwarded there, also pass --host ${advertise}.`)
+export function reportUnboundAddress(state: ClusterState): void {
+  const { advertise } = state
+  if (advertisesUnboundAddress(state))
+    say(
+      `Warning: the cluster listens only on loopback. Unless ${advertise} is forwarded there, also pass --host ${advertise}.`,
+    )
 }
