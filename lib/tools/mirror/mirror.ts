@@ -35,7 +35,7 @@ export interface MirrorOptions extends RenumberingOptions {
   readonly isAlone?: boolean
   /** The pause between two measurements of the lag. */
   readonly measureMs?: Millis
-  /** If set, invalid timestamps are cleared, and this function is told of the first one in each partition. */
+  /** If set, invalid timestamps are cleared, and this function reports the first one in each partition. */
   readonly onClearedTimestamp?: ((message: string) => void) | undefined
   readonly onRetry: (error: Error) => void
 }

@@ -117,7 +117,7 @@ async function overlapOf(
       state === 'open' ? 'rename' : 'roll-back',
       `${partitionName(copy)} has records in the target from offset ${offset} on that were not copied to the source.`,
     )
-  // Version 0.6.0 did not store whether a rollback had appended its records to those of other producers.
+  // Version 0.6.0 did not store whether a rollback had shared its target with other producers.
   const translate = (from: Offset): Offset =>
     (position?.appendedFrom === undefined ? undefined : translateStored(position, from)) ?? Math.min(from, mark)
   return {

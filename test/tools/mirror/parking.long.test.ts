@@ -124,7 +124,7 @@ t.test('after writes to both clusters, the advice merges them, and a group skips
   t.strictSame([await target.values('split'), await target.offsets('splitters')], [['a', 'stray', 'b'], [1]])
 })
 
-t.test('a rollback uses the marks of 0.6.0, and only the positions of its own attempt', async (t) => {
+t.test('a rollback uses the marks of 0.6.0, and only the positions of the current attempt', async (t) => {
   const store = (side, groupId: string, topic: string, offset: number, metadata: string) =>
     setGroupPositions(side.client, { groupId, isShare: false }, [{ topic, partition: 0, offset, metadata }], 60_000)
   const { clusterId } = await source.client.metadata([])

@@ -134,7 +134,7 @@ class MirrorCommand {
     if (layoutOf(topics) !== layoutOf(this.#topics)) topics = this.#park(topics, await this.#registryFailures(topics))
     const plan = await this.#setup.applyTopics(topics)
     this.#topics = this.#park(topics, plan.failures)
-    // The other topics must continue even if the notes cannot be written. The next update tries again.
+    // The other topics must continue even if the notes cannot be written. The next update retries.
     if (dryRun !== true) await this.#parked.publish(selection.topics).catch(this.#report.onRetry)
     this.#announceParked()
     if (this.#topics.length === 0 && selection.topics.length > 0) {
