@@ -2,6 +2,7 @@
 import type { Picture } from '../live/picture.ts'
 import { Badge } from './badge.tsx'
 import { Card } from './layout.tsx'
+import { profileFlag } from '../console.ts'
 
 /** A card with the evidence and the fix for each finding. It renders nothing if there are none. */
 export function Findings({ picture: { assessment } }: { readonly picture: Picture }) {
@@ -19,7 +20,7 @@ export function Findings({ picture: { assessment } }: { readonly picture: Pictur
             <Badge tone={isWarning ? 'warn' : 'bad'}>{isWarning ? 'Warning' : 'Problem'}</Badge>
             {command !== null && (
               <small>
-                Fix: <code>{command}</code>
+                Fix: <code>{isLocalCommand(command) ? command : command + profileFlag}</code>
               </small>
             )}
           </li>
@@ -27,4 +28,8 @@ export function Findings({ picture: { assessment } }: { readonly picture: Pictur
       </ul>
     </Card>
   )
+}
+
+function isLocalCommand(command: string): boolean {
+  return /^samsa (chaos|node|restart|up)\b/.test(command)
 }

@@ -17,6 +17,7 @@ import { linkTo } from '../route.ts'
 import { store, useStore, useWatch } from '../store.ts'
 import { StatusBadge } from './group-status.tsx'
 import { ResetOffsets } from './reset-offsets.tsx'
+import { profileFlag } from '../console.ts'
 
 /**
  * The refresh interval of the diagnosis. It is also refreshed when the number of members changes, and when the age of
@@ -193,7 +194,7 @@ function Diagnosis({ group: { group, type, members, lagMs }, at }: { readonly gr
           <List title="Possible causes" items={possibleCauses} />
           {remedies.map(({ purpose, command }) => (
             <p key={command}>
-              {purpose}: <code>{command}</code>
+              {purpose}: <code>{command + profileFlag}</code>
             </p>
           ))}
         </div>
