@@ -1,4 +1,6 @@
-/** Draws the ratios in the first table of docs/reference/benchmarks.md, and rewrites the committed chart if UPDATE is 1. */
+/**
+ * Draws the ratios in the first table of docs/reference/benchmarks.md, and rewrites the committed chart if UPDATE is 1.
+ */
 import { readFileSync, writeFileSync } from 'node:fs'
 import t from 'tap'
 

@@ -1,4 +1,6 @@
-/** Writes the results of a comparison with Kafka into docs/reference/benchmarks.md and README.md, between their markers. */
+/**
+ * Writes the results of a comparison with Kafka into docs/reference/benchmarks.md and README.md, between their markers.
+ */
 import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { version } from '../../lib/common/version.ts'

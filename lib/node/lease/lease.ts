@@ -1,6 +1,6 @@
 /**
- * A broker's lease, during which it may act on its own metadata. docs/internals/failure-handling.md#the-lease has the safety
- * argument. All times in this folder come from the real monotonic clock.
+ * A broker's lease, during which it may act on its own metadata. docs/internals/failure-handling.md#the-lease has the
+ * safety argument. All times in this folder come from the real monotonic clock.
  */
 import { assert } from '../../common/assert.ts'
 import type { Millis, Offset } from '../../common/ids.ts'

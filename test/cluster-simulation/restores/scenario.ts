@@ -2,7 +2,8 @@
  * Restores any subset of the nodes from backups of independent times, while the other nodes keep running or restart.
  * Changes may be lost, but histories must not mix. Once the operator has followed the nodes' advice, all replicas and
  * metadata are equal, the application works, and every acknowledged record that a disk held is still on a disk.
- * The limits in docs/operate/recovery.md are counted instead of failing a history, and only after a restore without a recovery.
+ * The limits in docs/operate/recovery.md are counted instead of failing a history, and only after a restore without a
+ * recovery.
  */
 import { delay } from '../../../lib/io/delay.ts'
 import type { SimulatedNode } from '../cluster.ts'

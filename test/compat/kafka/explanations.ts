@@ -1,4 +1,6 @@
-/** The accepted differences from Kafka. Each one cites the row of docs/reference/kafka-differences.md that explains it. */
+/**
+ * The accepted differences from Kafka. Each one cites the row of docs/reference/kafka-differences.md that explains it.
+ */
 import type { Difference } from './comparison.ts'
 
 export interface Explanation {

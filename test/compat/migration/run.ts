@@ -1,6 +1,6 @@
 /**
- * `npm run test:migration`: follows docs/operate/migration.md from Kafka to Samsa, back and forth again, while mirrors and a
- * target node are killed. Kafka's own verification tools and a Kafka Streams application judge the result.
+ * `npm run test:migration`: follows docs/operate/migration.md from Kafka to Samsa, back and forth again, while mirrors
+ * and a target node are killed. Kafka's own verification tools and a Kafka Streams application judge the result.
  */
 import { isDeepStrictEqual } from 'node:util'
 import { openCluster } from '../../../lib/client/api/open-cluster.ts'

@@ -1,4 +1,7 @@
-/** Checks the invariants between replicas after every event on a node. docs/internals/test-suite.md lists them by number. */
+/**
+ * Checks the invariants between replicas after every event on a node. docs/internals/test-suite.md lists them by
+ * number.
+ */
 import type { Epoch, Offset } from '../../../lib/common/ids.ts'
 import type { Destination, Message } from '../../../raft/messages.ts'
 import { replicaName, sameReplica, type ReplicaKey } from '../../../raft/replica.ts'

@@ -1,4 +1,6 @@
-/** Runs the examples in docs/operate/migration.md, and compares their output with the page, ignoring sizes and times. */
+/**
+ * Runs the examples in docs/operate/migration.md, and compares their output with the page, ignoring sizes and times.
+ */
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'

@@ -1,6 +1,7 @@
 /**
  * Compares the bytes of records with those that Debezium 3.7.1 wrote for the same configs and changes.
- * debezium/record.bench.ts records them, and docs/develop/change-data-capture.md lists the differences that are applied here.
+ * debezium/record.bench.ts records them, and docs/develop/change-data-capture.md lists the differences that are applied
+ * here.
  */
 import { readFileSync } from 'node:fs'
 import t from 'tap'

@@ -1,4 +1,7 @@
-/** Runs configs from public documentation and from docs/develop/connectors.md in a worker, changing only their addresses. */
+/**
+ * Runs configs from public documentation and from docs/develop/connectors.md in a worker, changing only their
+ * addresses.
+ */
 import { readFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'

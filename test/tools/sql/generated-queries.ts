@@ -1,6 +1,6 @@
 /**
- * Generates queries over the topics of generated-data.ts. Where docs/develop/sql.md lists a difference of dialect, the text has
- * both forms, as «Samsa¦DuckDB».
+ * Generates queries over the topics of generated-data.ts. Where docs/develop/sql.md lists a difference of dialect, the
+ * text has both forms, as «Samsa¦DuckDB».
  */
 import type { Seeded } from '../../support/seed.ts'
 

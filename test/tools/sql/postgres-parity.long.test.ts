@@ -1,6 +1,6 @@
 /**
- * Tests that random queries return the same results as PostgreSQL. docs/develop/sql.md lists the intended differences, such as
- * 7 / 2 being 3.5. Amounts are sums of powers of two, so that floating point represents them exactly.
+ * Tests that random queries return the same results as PostgreSQL. docs/develop/sql.md lists the intended differences,
+ * such as 7 / 2 being 3.5. Amounts are sums of powers of two, so that floating point represents them exactly.
  */
 import t from 'tap'
 import { parseQuery } from '../../../lib/sql/parser.ts'

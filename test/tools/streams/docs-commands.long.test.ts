@@ -1,4 +1,6 @@
-/** Runs the commands in docs/develop/streams.md and compares their output, apart from times, with the documented output. */
+/**
+ * Runs the commands in docs/develop/streams.md and compares their output, apart from times, with the documented output.
+ */
 import { once } from 'node:events'
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { type AddressInfo, createServer } from 'node:net'

@@ -1,6 +1,7 @@
 /**
  * Replaces credentials that an earlier release had not flushed before a power loss. The nodes store only hashes, so
- * they run once with the admin's new password in their configs, as when a first user is created (docs/operate/security.md).
+ * they run once with the admin's new password in their configs, as when a first user is created
+ * (docs/operate/security.md).
  */
 import { randomBytes } from 'node:crypto'
 import { rm } from 'node:fs/promises'

@@ -1,4 +1,7 @@
-/** Runs the recipes of docs/test/crash-your-application.md with PostgreSQL and an HTTP endpoint, each with one crash point. */
+/**
+ * Runs the recipes of docs/test/crash-your-application.md with PostgreSQL and an HTTP endpoint, each with one crash
+ * point.
+ */
 import { once } from 'node:events'
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'

@@ -1,4 +1,6 @@
-/** The services of the recipes in docs/test/crash-your-application.md. The argument names one, and BUG=1 plants its bug. */
+/**
+ * The services of the recipes in docs/test/crash-your-application.md. The argument names one, and BUG=1 plants its bug.
+ */
 import { createServer } from 'node:http'
 import { json as readJson } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
