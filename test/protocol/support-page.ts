@@ -93,7 +93,8 @@ const purposes: Readonly<Record<number, string>> = {
   10009: 'Describes the store format and the progress of a migration (`samsa status`).',
   10010: 'Returns recent traffic and cluster events, for the charts of the web UI.',
   10011: 'Returns the verdicts of a broker about itself and its peers (`samsa status`).',
-  10017: 'Lists the [forked nodes](../operate/recovery.md#forked-nodes), which cannot join the cluster (`samsa status`).',
+  10017:
+    'Lists the [forked nodes](../operate/recovery.md#forked-nodes), which cannot join the cluster (`samsa status`).',
   10018: 'Deletes quarantined logs (`samsa storage quarantine remove`).',
   10020: 'Carries a request of the [schema registry](../develop/schema-registry.md) to the broker that serves it.',
   10030: 'Observes and holds the requests of other clients (`samsa chaos app`). Needs `chaos.enabled=true`.',

@@ -17,6 +17,7 @@ const maxTextBytes = 100_000
 const exceptions = [
   { path: /^package-lock\.json$/, maxBytes: 400_000 },
   { path: /^docs\/failover\.png$/, maxBytes: 400_000 },
+  { path: /^docs\/reference\/commands\.md$/, maxBytes: 150_000 },
   { path: /^test\/client\/explain\/recordings\/[\w-]+\.json\.gz$/, maxBytes: 50_000 },
 ]
 

@@ -106,7 +106,9 @@ ${firstProgram('docs/test/temporary-clusters.md', '## Inject faults')}`,
     },
   },
   'docs/develop/share-groups.md': {
-    files: { 'worker.mjs': firstProgram('docs/develop/share-groups.md', '## Run a worker and redrive its dead letters') },
+    files: {
+      'worker.mjs': firstProgram('docs/develop/share-groups.md', '## Run a worker and redrive its dead letters'),
+    },
     instead: {
       'node worker.mjs': `KAFKA_BROKERS=${addresses} node worker.mjs`,
       'node worker.mjs fixed': `KAFKA_BROKERS=${addresses} node worker.mjs fixed`,
@@ -152,7 +154,8 @@ ${firstProgram('docs/test/temporary-clusters.md', '## Inject faults')}`,
     },
     files: {
       'orders.csv': 'id,item\n1,tea\n',
-      'record.json': pageSection('docs/reference/command-conventions.md', '## JSON records').match(/^\{.*\}$/m)?.[0] ?? '',
+      'record.json':
+        pageSection('docs/reference/command-conventions.md', '## JSON records').match(/^\{.*\}$/m)?.[0] ?? '',
     },
     omitted: {
       'samsa down --wipe': 'every page ends with it',

@@ -108,7 +108,9 @@ async function hasRows(url: string, sql: string, rows: readonly object[]): Promi
   })
 }
 
-const page = (await readFile('docs/develop/connectors.md', 'utf8')) + (await readFile('docs/develop/change-data-capture.md', 'utf8'))
+const page =
+  (await readFile('docs/develop/connectors.md', 'utf8')) +
+  (await readFile('docs/develop/change-data-capture.md', 'utf8'))
 /** The example configs in docs/develop/connectors.md, keyed by connector name. */
 const examples = new Map(
   Array.from(page.matchAll(/^```json\n([^]*?)^```/gm), ([, text = '']) => JSON.parse(text) as PublishedConfig).map(

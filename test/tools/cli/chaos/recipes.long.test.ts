@@ -45,7 +45,8 @@ async function run(recipe: string, service: 'correct' | 'buggy', only: string, e
   ]
   mkdirSync(cwd)
   writeFileSync(join(cwd, 'payments.csv'), 'id,account,cents\n1,acct-1,100\n2,acct-2,7\n')
-  const [, shown = ''] = /^```\n([^]*?)^```/m.exec(pageSection('docs/test/crash-your-application.md', `### ${recipe}`)) ?? []
+  const [, shown = ''] =
+    /^```\n([^]*?)^```/m.exec(pageSection('docs/test/crash-your-application.md', `### ${recipe}`)) ?? []
   const small = `--nodes 1 --partitions 2 --rate 20 --start 90 --recovery 15 --seconds 4 --only ${only}`
   const command = edit(shown)
     .replace('8080', port)
