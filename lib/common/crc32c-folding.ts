@@ -10,11 +10,12 @@ import { foldingBase64 } from './crc32c-folding-binary.ts'
 
 /** The highest exponent of the polynomial above. Its other exponents are in crc32c-folding.wat. */
 const windowBytes = 5275
-const vectorBytes = 16
+/** The bytes that one iteration of the loop handles. */
+const stepBytes = 64
 
 /** The module's memory holds the last `windowBytes` of folded input, followed by the next chunk. */
 const chunkStart = 6 << 10
-const chunkBytes = 32 << 10
+const chunkBytes = 56 << 10
 const windowStart = chunkStart - windowBytes
 const restStart = 2 * chunkStart
 
@@ -42,7 +43,7 @@ export function loadFolding(): Fold | undefined {
   if (exports === undefined) return undefined
   const [memory, view] = [new Uint8Array(exports.memory.buffer), new DataView(exports.memory.buffer)]
   return (data, seed) => {
-    const foldedBytes = data.length - windowBytes - ((data.length - windowBytes) % vectorBytes)
+    const foldedBytes = data.length - windowBytes - ((data.length - windowBytes) % stepBytes)
     memory.fill(0, 0, chunkStart)
     for (let start = 0; start < foldedBytes; start += chunkBytes) {
       const length = Math.min(chunkBytes, foldedBytes - start)

@@ -62,7 +62,7 @@ t.test('folding keeps the checksum for any size, position and seed', async (t) =
   const bytes = random.bytes(300_000)
   // The first two ranges have every alignment, and end just before and after a chunk.
   const sizes = [
-    ...Array.from({ length: 40 }, (_, i) => smallestFoldedBytes + i),
+    ...Array.from({ length: 70 }, (_, i) => smallestFoldedBytes + i),
     ...Array.from({ length: 80 }, (_, i) => 2 * 32_768 + 5275 - 40 + i),
     ...Array.from({ length: 200 }, () => smallestFoldedBytes + random.below(260_000)),
   ]
