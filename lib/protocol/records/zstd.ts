@@ -54,7 +54,10 @@ export function loadWasmZstd(): Promise<Zstd> {
 async function startWasmZstd(): Promise<Zstd> {
   requireWasmMemory()
   const wasm = await import('@bokuweb/zstd-wasm')
-  await wasm.init()
+  // The client and samsa/testing each bundle this file, but share the package. A second `init` would replace its memory
+  // while it is in use, so the promise is kept on the package's own function.
+  const init: typeof wasm.init & { samsaResult?: Promise<void> } = wasm.init
+  await (init.samsaResult ??= init())
   return {
     compress: (bytes, level) => asBuffer(wasm.compress(bytes, level)),
     decompressFrame: (frame, maxBytes) => asBuffer(wasm.decompress(frame, { defaultHeapSize: Math.max(1, maxBytes) })),
