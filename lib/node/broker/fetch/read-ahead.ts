@@ -68,9 +68,14 @@ export class ReadAhead {
   /** Removes the expired entries, and removes and returns the entry for this position. */
   #take(log: PartitionLog, from: Offset): ExpectedRead | undefined {
     const now = this.#clock.monotonic()
-    const match = this.#expected.find((read) => read.log === log && read.from === from && read.expiresAt > now)
-    for (const read of this.#expected) if (read.expiresAt <= now) discard(read)
-    this.#expected = this.#expected.filter((read) => read !== match && read.expiresAt > now)
+    let match: ExpectedRead | undefined
+    const kept: ExpectedRead[] = []
+    for (const read of this.#expected) {
+      if (read.expiresAt <= now) discard(read)
+      else if (match === undefined && read.log === log && read.from === from) match = read
+      else kept.push(read)
+    }
+    this.#expected = kept
     return match
   }
 
