@@ -39,7 +39,7 @@ export const tlsConfigs = {
   'ssl.truststore.location': define(
     'string',
     null,
-    'PEM or PKCS#12 file with the CA certificates that verify the certificates of clients and other nodes.',
+    'PEM file with the CA certificates that verify the certificates of clients and other nodes.',
     { importance: 'high' },
   ),
   'ssl.truststore.password': define('password', null, 'Password of the PKCS#12 file in ssl.truststore.location.', {
