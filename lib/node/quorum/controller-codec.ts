@@ -8,6 +8,7 @@ import { controllerApis, type ControllerRequest, type ControllerResponses } from
 import { MalformedMessageError, messageCodec } from '../rpc/message-codec.ts'
 import type { History } from './fork-proof.ts'
 import { lineageEpochs } from './raft-codec.ts'
+import type { Steps } from '../../common/steps.ts'
 
 type Kind = ControllerRequest['kind']
 
@@ -108,6 +109,12 @@ export function encodeOutcome(kind: Kind | undefined, outcome: RequestOutcome): 
     case 'unknown':
       return otherOutcomeCodec.encode({ ...none, unknown: {} })
   }
+}
+
+/** Like `encodeOutcome`, in steps. */
+export function* encodeOutcomeInSteps(kind: Kind, outcome: RequestOutcome): Steps<Uint8Array> {
+  if (outcome.kind !== 'answered') return encodeOutcome(kind, outcome)
+  return yield* outcomeCodec(kind).encodeInSteps({ ...none, endOffset: outcome.endOffset, response: outcome.response })
 }
 
 /**

@@ -5,10 +5,11 @@ import type { ControllerRequest } from '../controller/requests.ts'
 import type { Payload, PeerIdentity } from '../rpc/types.ts'
 import type { ActiveController } from './active-controller.ts'
 import { isAllowed } from './allowed-requests.ts'
-import { decodeRequest, encodeOutcome, refused, type RequestOutcome } from './controller-codec.ts'
+import { decodeRequest, encodeOutcome, encodeOutcomeInSteps, refused, type RequestOutcome } from './controller-codec.ts'
 import { lacksCommitted } from './fork-proof.ts'
 import { RepeatedRequests } from './repeated-requests.ts'
 import type { MetadataReplica } from './replica-types.ts'
+import type { Turns } from '../../io/turns.ts'
 
 /**
  * A node with a new directory may replace the voter with the same id only after that voter has not fetched for this
@@ -19,6 +20,7 @@ const deadVoterMs: Millis = 2000
 interface IncomingDeps {
   readonly replica: MetadataReplica
   readonly controller: ActiveController
+  readonly turns: Turns
 }
 
 /** The handler of the `controller` service. */
@@ -42,7 +44,11 @@ export class IncomingRequests {
         ? unknownKind
         : (this.#rejection(from, request) ??
           (await this.#repeated.once(from, number, () => this.#deps.controller.request(request, timeoutMs))))
-    return { header: encodeOutcome(request?.kind, outcome), attachments: [] }
+    if (request?.kind !== 'deleteAcls') return { header: encodeOutcome(request?.kind, outcome), attachments: [] }
+    // This response repeats each deleted ACL for every filter that matches it, so it can be very large.
+    const steps = encodeOutcomeInSteps(request.kind, outcome)
+    const first = steps.next()
+    return { header: first.value ?? (await this.#deps.turns.complete('DeleteAcls', steps)), attachments: [] }
   }
 
   /** Returns a rejection if the peer is not allowed to send this request. */

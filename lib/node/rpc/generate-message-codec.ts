@@ -12,12 +12,16 @@ interface Numbered {
   readonly read: string
 }
 
+/** With `inSteps`, the write functions are generators, which yield whenever `w.isStepDone()` returns true. */
+export type WriteMode = 'atOnce' | 'inSteps'
+
 /** Generates the body of a function that takes `used` and the helpers as parameters and returns {write, read}. */
 export function generateSource(
   type: Type,
   unknown: 'ignore' | 'refuse',
+  mode: WriteMode = 'atOnce',
 ): { readonly source: string; readonly used: readonly unknown[] } {
-  const generator = new Generator(unknown)
+  const generator = new Generator(unknown, mode)
   const id = generator.struct(type.shape)
   const source = `'use strict'\n${generator.functions.join('\n')}\nreturn { write: w${id}, read: r${id} }`
   return { source, used: generator.used }
@@ -28,9 +32,15 @@ class Generator {
   readonly used: unknown[] = []
   readonly #unknown: 'ignore' | 'refuse'
   readonly #structs = new Map<string, Map<Shape, number>>()
+  /** The source that declares a write function, calls one, and follows each item of a list. */
+  readonly #syntax: { readonly declare: string; readonly call: string; readonly pause: string }
   #count = 0
 
-  constructor(unknown: 'ignore' | 'refuse') {
+  constructor(unknown: 'ignore' | 'refuse', mode: WriteMode) {
+    this.#syntax =
+      mode === 'inSteps'
+        ? { declare: 'function*', call: 'yield* ', pause: '; if (w.isStepDone()) yield' }
+        : { declare: 'function', call: '', pause: '' }
     this.#unknown = unknown
   }
 
@@ -60,7 +70,7 @@ class Generator {
         const inner = this.struct(shape.of.shape)
         const read = `${this.#use(shape.fromWire)}(r${inner}(r, end))`
         this.functions.push(
-          `function w${id}(w, v) { w${inner}(w, ${this.#use(shape.toWire)}(v)) }`,
+          `${this.#syntax.declare} w${id}(w, v) { ${this.#syntax.call}w${inner}(w, ${this.#use(shape.toWire)}(v)) }`,
           `function r${id}(r, end) { return ${more === '' ? read : `{ ${more}...${read} }`} }`,
         )
         break
@@ -109,7 +119,7 @@ class Generator {
     }
     const otherwise = this.#unknown === 'refuse' ? 'throw h.unknown(tag >>> 3)' : 'r.skipType(tag & 7)'
     this.functions.push(
-      `function w${id}(w, v) {\n${numbered.map(({ write }) => write).join('\n')}\n}`,
+      `${this.#syntax.declare} w${id}(w, v) {\n${numbered.map(({ write }) => write).join('\n')}\n}`,
       `function r${id}(r, end) {
 if (end > r.len) throw h.overrun()
 ${locals.length === 0 ? '' : `let ${locals.join(', ')}`}
@@ -141,7 +151,7 @@ return ${result}
       const wire = tagOf(number, 'lengthDelimited')
       return {
         number,
-        write: `if (${value}?.${tag} === ${key}) { w.uint32(${wire}).fork(); w${id}(w, ${value}); w.ldelim() }`,
+        write: `if (${value}?.${tag} === ${key}) { w.uint32(${wire}).fork(); ${this.#syntax.call}w${id}(w, ${value}); w.ldelim() }`,
         read: `case ${wire}: f_${name} = r${id}(r, r.size() + r.pos); break`,
       }
     })
@@ -173,7 +183,7 @@ return ${result}
     if (wire === 'lengthDelimited')
       return {
         number,
-        write: `for (const x of ${value}) { ${this.#write(shape, 'x', tagOf(number, wire))} }`,
+        write: `for (const x of ${value}) { ${this.#write(shape, 'x', tagOf(number, wire))}${this.#syntax.pause} }`,
         read: readUnpacked,
       }
     const packed = tagOf(number, 'lengthDelimited')
@@ -188,7 +198,8 @@ return ${result}
   /** Returns the statements that write a variable, preceded by `tag` if one is given. */
   #write(shape: Shape, variable: string, tag?: number): string {
     const writer = tag === undefined ? 'w' : `w.uint32(${tag})`
-    if (isMessage(shape)) return `${writer}.fork(); w${this.struct(shape)}(w, ${variable}); w.ldelim()`
+    if (isMessage(shape))
+      return `${writer}.fork(); ${this.#syntax.call}w${this.struct(shape)}(w, ${variable}); w.ldelim()`
     switch (shape.kind) {
       case 'string':
         // protobufjs would write a lone surrogate as invalid UTF-8, which no node could read.

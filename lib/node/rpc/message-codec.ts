@@ -4,7 +4,8 @@
  */
 import protobuf from 'protobufjs/minimal.js'
 import type { Type } from '../../common/message.ts'
-import { generateSource } from './generate-message-codec.ts'
+import type { Steps } from '../../common/steps.ts'
+import { generateSource, type WriteMode } from './generate-message-codec.ts'
 
 /** Thrown for invalid bytes, which indicate a bug in another node or a client that is not a node. */
 export class MalformedMessageError extends Error {
@@ -26,12 +27,16 @@ export interface MessageCodec<T> {
   /** The table from which the files in docs/proto are generated. */
   readonly type: Type<T>
   encode(value: T): Uint8Array
+  /** Like `encode`, for a message with long lists. A short message takes one step. */
+  encodeInSteps(value: T): Steps<Uint8Array>
   /** Decodes a message. Throws MalformedMessageError. */
   decode(bytes: Uint8Array): T
 }
 
+const itemsPerStep = 1000
+
 interface Generated {
-  readonly write: (writer: protobuf.Writer, value: unknown) => void
+  readonly write: (writer: protobuf.Writer, value: unknown) => Steps | undefined
   readonly read: (reader: protobuf.Reader, end: number) => unknown
 }
 
@@ -40,12 +45,20 @@ interface Generated {
  */
 export function messageCodec<T>(type: Type<T>, unknown: 'ignore' | 'refuse' = 'ignore'): MessageCodec<T> {
   let generated: Generated | undefined
-  const code = (): Generated => (generated ??= generate(type, unknown))
+  let stepwise: Generated | undefined
+  const code = (): Generated => (generated ??= generate(type, unknown, 'atOnce'))
   return {
     type,
     encode(value) {
       const writer = protobuf.Writer.create()
       code().write(writer, value)
+      return writer.finish()
+    },
+    *encodeInSteps(value) {
+      let items = 0
+      const writer = Object.assign(protobuf.Writer.create(), { isStepDone: () => ++items % itemsPerStep === 0 })
+      stepwise ??= generate(type, unknown, 'inSteps')
+      yield* stepwise.write(writer, value) as Steps
       return writer.finish()
     },
     decode(bytes) {
@@ -60,8 +73,8 @@ export function messageCodec<T>(type: Type<T>, unknown: 'ignore' | 'refuse' = 'i
   }
 }
 
-function generate(type: Type, unknown: 'ignore' | 'refuse'): Generated {
-  const { source, used } = generateSource(type, unknown)
+function generate(type: Type, unknown: 'ignore' | 'refuse', mode: WriteMode): Generated {
+  const { source, used } = generateSource(type, unknown, mode)
   // oxlint-disable-next-line typescript/no-implied-eval -- the source comes only from our own tables
   const make = new Function('u', 'h', source) as (used: readonly unknown[], called: typeof helpers) => Generated
   return make(used, helpers)
