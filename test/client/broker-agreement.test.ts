@@ -18,22 +18,25 @@ const changes = {
 
 t.test('waits for a lagging broker, but not for a dead one, and not forever', async (t) => {
   const clients = [(await start(t)).client, (await start(t)).client]
+  const listed = [0, 1, 2]
   /** Returns the simulated seconds that have passed. Each delay takes one second. */
-  const secondsUntilAgreement = async (onSecond) => {
+  const secondsUntilAgreement = async (onSecond, source = 'broker:0') => {
     let seconds = 0
     const cluster = {
       deps: { clock: { monotonic: () => seconds * 1000, after: () => ({ cancel() {} }) } },
       retry: (_, attempt) => attempt(),
       awaitWhileListed: (_, response) => response,
-      metadata: async () => ({ brokers: [{ id: 0 }, { id: 1 }, { id: 2 }] }),
+      metadata: async () => ({ brokers: listed.map((id) => ({ id, host: 'broker', port: id })) }),
       broker: (id) => clients[id]?.anyBroker() ?? Promise.reject(new ClientError('connect', 'The broker is down.')),
       delay: async () => onSecond(++seconds),
     }
-    return (await awaitAgreement(cluster, ['a'], timeoutMs)) ? seconds : `expired after ${seconds}`
+    return (await awaitAgreement(cluster, ['a'], source, timeoutMs)) ? seconds : `expired after ${seconds}`
   }
   for (const [name, change] of Object.entries(changes)) {
     await change(clients[0])
     t.equal(await secondsUntilAgreement(() => undefined), 'expired after 10', `${name}: the broker stays behind`)
     t.equal(await secondsUntilAgreement((second) => second === 2 && change(clients[1])), 2, `${name}: it catches up`)
   }
+  const fence = (second) => second === 3 && listed.pop()
+  t.equal(await secondsUntilAgreement(fence, 'broker:2'), 3, 'a dead source may have been ahead of all other brokers')
 })

@@ -3,31 +3,30 @@ import { topicsConfigsOn } from './configs.ts'
 import type { Cluster } from '../cluster.ts'
 import { KafkaError } from '../errors.ts'
 import { withTimeLimit } from '../time-limit.ts'
+import { formatAddress } from '../../common/address.ts'
 import { backoffMs } from '../../common/backoff.ts'
 import { type NodeId, zeroUuid } from '../../common/ids.ts'
-import { storeFeature } from '../../common/store-feature.ts'
-import { streamsFeature } from '../../common/streams-groups.ts'
 import { metadata } from '../../protocol/schemas/03-metadata.ts'
 
 /** A broker that stays behind, for example because its disk is full, must not block scripts. */
 const maxWaitMs = 10_000
 
-/** Whether the brokers wait for each other before they confirm a change. All nodes that have both features do so. */
-export async function confirmsChangesEverywhere(cluster: Cluster, timeoutMs: number): Promise<boolean> {
-  const connection = await cluster.retry(timeoutMs, () => cluster.anyBroker())
-  return [storeFeature, streamsFeature].every(({ name }) => connection.finalizedLevel(name) > 0)
-}
-
 /**
  * Waits until all brokers that respond report the same replicas and configs for the topics. The quorum's offsets do not
  * prove this: a new controller does not know its observers yet, and a broker applies records after it has fetched them.
  * Returns false if the brokers still disagree when the wait expires.
+ *
+ * `source` is the address of the broker from which the caller knows the state. If that broker has died, the others may
+ * agree on an older state. They have the newer one once they stop listing it, because its fencing is a later change.
  */
-export async function awaitAgreement(cluster: Cluster, names: readonly string[], timeoutMs: number): Promise<boolean> {
+export async function awaitAgreement(
+  cluster: Cluster,
+  names: readonly string[],
+  source: string,
+  timeoutMs: number,
+): Promise<boolean> {
   const { clock } = cluster.deps
   const deadline = clock.monotonic() + Math.min(timeoutMs, maxWaitMs)
-  const { brokers } = await cluster.retry(timeoutMs, () => cluster.metadata([]))
-  if (brokers.length <= 1) return true
   const describe = (id: NodeId): Promise<string | undefined> =>
     withTimeLimit(
       clock,
@@ -39,9 +38,12 @@ export async function awaitAgreement(cluster: Cluster, names: readonly string[],
       throw error
     })
   for (let round = 1; clock.monotonic() < deadline; round++) {
-    const descriptions = new Set(await Promise.all(brokers.map(({ id }) => describe(id))))
-    descriptions.delete(undefined)
-    if (descriptions.size <= 1) return true
+    const { brokers } = await cluster.retry(timeoutMs, () => cluster.metadata([]))
+    if (brokers.length <= 1) return true
+    const descriptions = await Promise.all(brokers.map(({ id }) => describe(id)))
+    if (clock.monotonic() >= deadline) break
+    const lacksSource = brokers.some((broker, at) => formatAddress(broker) === source && descriptions[at] === undefined)
+    if (!lacksSource && new Set(descriptions.filter((text) => text !== undefined)).size <= 1) return true
     await cluster.delay(backoffMs(round, 20, 500))
   }
   return false

@@ -8,7 +8,7 @@ import { partitionKey } from '../../client/topic-partition.ts'
 import { backoffMs } from '../../common/backoff.ts'
 import type { ErrorName } from '../../common/errors.ts'
 import { exit, Failure, failureOf } from '../common/failure.ts'
-import { awaitAgreement, confirmsChangesEverywhere } from '../../client/admin/broker-agreement.ts'
+import { awaitAgreement } from '../../client/admin/broker-agreement.ts'
 import { isSameValue } from './config-values.ts'
 import { awaitCurrentMetadata } from './current-metadata.ts'
 import { executeSteps, type FailedStep } from './execution.ts'
@@ -31,6 +31,8 @@ export interface RepeatablePlan extends Plan {
   readonly options: ApplyOptions
   /** The reassignments to wait for. */
   readonly awaited: readonly Reassignment[]
+  /** The address of the broker that described the cluster. */
+  readonly source: string
 }
 
 /** The errors of steps that conflict with a change by another process, apart from those that are retriable anyway. */
@@ -55,7 +57,7 @@ export function planFor(
   const names = declared.map(({ name }) => name)
   const attempt = async (): Promise<RepeatablePlan> => {
     await awaitCurrentMetadata(cluster, timeoutMs)
-    const [existing, { brokers }] = await Promise.all([
+    const [existing, { brokers, answeredBy: source }] = await Promise.all([
       readTopicStates(cluster, names, timeoutMs),
       describeCluster(cluster, timeoutMs),
     ])
@@ -64,9 +66,9 @@ export function planFor(
     const awaited = declared
       .filter(({ replicas, isAbsent }) => options.wait === true && replicas !== undefined && !isAbsent)
       .flatMap(({ name }) => existing.get(name)?.resizing ?? [])
-    if (declared.every(({ schemas }) => schemas === undefined)) return { ...plan, options, awaited }
+    if (declared.every(({ schemas }) => schemas === undefined)) return { ...plan, options, awaited, source }
     const { withSchemaSteps } = await import('./schemas.ts')
-    return { ...(await withSchemaSteps(cluster, declared, plan, timeoutMs)), options, awaited }
+    return { ...(await withSchemaSteps(cluster, declared, plan, timeoutMs)), options, awaited, source }
   }
   return cluster.retry(timeoutMs, attempt, isTemporary)
 }
@@ -124,8 +126,9 @@ async function converge(
     else if (now.at - best.at >= timeoutMs) return [...permanent, ...unfinished(plan, failures)]
   }
   const names = declared.map(({ name }) => name)
-  if (!(await confirmsChangesEverywhere(cluster, timeoutMs)) && !(await awaitAgreement(cluster, names, timeoutMs)))
-    first.options.warn?.('Some brokers still describe the topics differently, and may not enforce the changes yet.')
+  // A broker confirms a change only once the others have it, but this run may have found a change that is unconfirmed.
+  if (!(await awaitAgreement(cluster, names, plan.source, timeoutMs)))
+    first.options.warn?.('Some brokers have not confirmed the topics in time, and may not enforce the changes yet.')
   return permanent
 }
 

@@ -4,6 +4,8 @@ import { executePlan, planFor } from '../../../lib/tools/topics-file/apply.ts'
 import { parseTopics } from '../../../lib/tools/topics-file/parse.ts'
 import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { queryNodes } from '../../../lib/tools/local-cluster/node-client.ts'
+import { openCluster } from '../../../lib/client/api/open-cluster.ts'
+import { start } from '../backup/support.ts'
 
 const timeoutMs = 30_000
 const declare = (topics: object) =>
@@ -27,4 +29,19 @@ t.test('a step succeeds if another process has made the same change since it was
     t.ok(/^file: topic "larger" has 3 partitions/.test(failures[0]), failures[0])
     t.strictSame((await plan(ours)).steps, [])
   })
+})
+
+t.test('a run that finds nothing to change warns of a broker that does not have the topic', async (t) => {
+  const running = await createCluster({ nodes: 3, topics: { orders: {} } })
+  // An empty cluster plays the broker that is behind.
+  const { client: behind } = await start(t)
+  const cluster = openCluster({ bootstrapServers: running.bootstrap })
+  t.teardown(() => (cluster.close(), running.stop()))
+  const [declared, warnings] = [declare({ orders: {} }), []]
+  const plan = await planFor(cluster, declared, { warn: (text) => warnings.push(text) }, timeoutMs)
+  t.strictSame(plan.steps, [])
+  const connect = cluster.broker.bind(cluster)
+  cluster.broker = (id) => (id === 3 ? behind.anyBroker() : connect(id))
+  t.strictSame(await executePlan(cluster, declared, plan, 500, false), [])
+  t.strictSame(warnings, ['Some brokers have not confirmed the topics in time, and may not enforce the changes yet.'])
 })

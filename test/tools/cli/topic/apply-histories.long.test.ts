@@ -91,8 +91,9 @@ async function runStep(cluster: Cluster, random: Seeded, step: number): Promise<
   const apply = async (timeout: number): Promise<string> => {
     const words = ['topic', 'apply', '-', '--prune', '-b', cluster.bootstrap, `--timeout=${timeout}`]
     const { code, stderr } = await runCommand(words, { input: JSON.stringify({ topics }) })
-    seen[code === 0 ? 'successes' : 'failures']++
-    if (code === 0) {
+    const isConfirmed = code === 0 && !stderr.includes('have not confirmed')
+    seen[isConfirmed ? 'successes' : 'failures']++
+    if (isConfirmed) {
       const described = await observe([witness])
       assert.deepEqual(
         described,
@@ -100,7 +101,7 @@ async function runStep(cluster: Cluster, random: Seeded, step: number): Promise<
         JSON.stringify({ step, kill, victim, runs, timeout, stderr, topics, described }),
       )
     }
-    return code === 0 ? '' : stderr
+    return isConfirmed ? '' : stderr
   }
   // A move to a node that is down stays in progress until the node is back.
   if (kill === 'before') await cluster.chaos('kill', String(victim))
@@ -113,7 +114,7 @@ async function runStep(cluster: Cluster, random: Seeded, step: number): Promise<
     await cluster.chaos('start', String(victim))
     seen.withKill++
   }
-  // A run with a very short timeout may fail, but must not claim success either.
+  // A run with a very short timeout may fail or warn, but must not claim success either.
   const hasty = random.below(3) === 0 ? apply(0.02) : Promise.resolve('')
   const patient = Promise.all(Array.from({ length: runs }, () => apply(120)))
   const all = [patient, hasty, fault()]
