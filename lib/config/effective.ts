@@ -129,10 +129,13 @@ function fromBroker(topicName: string, layers: BrokerLayers): readonly BrokerVal
       if (written !== undefined) values.push({ name: synonym.name, text: inUnit(synonym, written), written, source })
     }
   }
-  const [first] = synonyms
-  const defaultText = first !== undefined && isBrokerConfig(first.name) ? brokerConfigs[first.name].default : null
-  if (first !== undefined && defaultText !== null)
-    values.push({ name: first.name, text: defaultText, written: defaultText, source: 'default' })
+  // Kafka lists the defaults of the other synonyms only if the first synonym is set.
+  const isFirstSet = values.some(({ name }) => name === synonyms[0]?.name)
+  for (const synonym of isFirstSet ? synonyms : synonyms.slice(0, 1)) {
+    const written = isBrokerConfig(synonym.name) ? brokerConfigs[synonym.name].default : null
+    if (written !== null)
+      values.push({ name: synonym.name, text: inUnit(synonym, written), written, source: 'default' })
+  }
   return values
 }
 

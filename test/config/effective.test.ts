@@ -284,3 +284,12 @@ t.test("a group config is clamped to the broker's limits, and defaults to the br
   )
   t.end()
 })
+
+t.test('the default in hours is a synonym only if the config in ms is set, as in Kafka', async (t) => {
+  const synonyms = (file) => effectiveTopicConfigs(undefined, layers({ file }), ['retention.ms'])[0].synonyms
+  t.strictSame(synonyms({}), [])
+  t.strictSame(synonyms({ 'log.retention.ms': '5' }), [
+    { name: 'log.retention.ms', value: '5', source: 'staticBroker' },
+    { name: 'log.retention.hours', value: '168', source: 'default' },
+  ])
+})
