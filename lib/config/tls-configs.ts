@@ -33,7 +33,7 @@ export const tlsConfigs = {
     'The certificate chain in PEM format. Use it with ssl.keystore.key instead of a keystore file.',
     { importance: 'high' },
   ),
-  'ssl.truststore.type': define('string', 'JKS', 'Type of ssl.truststore.location, as for ssl.keystore.type.', {
+  'ssl.truststore.type': define('string', 'JKS', 'Not used, because ssl.truststore.location must be in PEM format.', {
     oneOf: storeTypes,
   }),
   'ssl.truststore.location': define(
@@ -42,7 +42,7 @@ export const tlsConfigs = {
     'PEM file with the CA certificates that verify the certificates of clients and other nodes.',
     { importance: 'high' },
   ),
-  'ssl.truststore.password': define('password', null, 'Password of the PKCS#12 file in ssl.truststore.location.', {
+  'ssl.truststore.password': define('password', null, 'Not used, because a truststore in PEM format has no password.', {
     importance: 'high',
   }),
   'ssl.truststore.certificates': define(

@@ -56,7 +56,7 @@ export async function verifyLog(
 }
 
 /**
- * Verifies the index page that has `from`, with all its batches or with those of one read. If the log has changed in
+ * Verifies the index page that has `from`, with all its batches or the batches of one read. If the log has changed in
  * the meantime, a fault may be spurious, so the result is empty and ends where it began.
  */
 export async function verifyFrom(

@@ -107,7 +107,7 @@ export class SegmentFolder {
 
   /**
    * Shortens a file without changing its pages. A socket refers to those pages until its client has read them, even
-   * after this process has ended, and a truncation in place would fill a part of them with zeros.
+   * after this process has exited, and a truncation in place would fill a part of them with zeros.
    */
   async #replaceWithPrefix(file: SegmentFile): Promise<void> {
     // No catalogue refers to the copy, so recovery deletes it after a crash.

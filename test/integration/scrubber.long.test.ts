@@ -1,4 +1,4 @@
-/** Damage in a copy that nobody reads is found and repaired without an operator. */
+/** Corruption in a copy that no consumer reads is found and repaired without an operator. */
 import t from 'tap'
 import { Admin, Producer } from '../../lib/client/index.ts'
 import { assertMatch } from '../support/assertions.ts'

@@ -91,7 +91,7 @@ function keyOptions(value: Values): TlsOptions {
   if (key !== undefined && cert !== undefined) return { key: normalizePem(key), cert: normalizePem(cert) }
   const path = value('ssl.keystore.location')
   if (path === undefined) return librdkafkaKeyOptions(value)
-  // The name says nothing about the format, because keytool also writes PKCS#12 to files that end in ".jks".
+  // The name does not indicate the format, because keytool also writes PKCS#12 to files that end in ".jks".
   const bytes = readClientFile(path)
   return isPem(bytes) ? { key: bytes.toString('latin1'), cert: bytes.toString('latin1') } : { pfx: bytes }
 }

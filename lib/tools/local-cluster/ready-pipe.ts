@@ -36,7 +36,7 @@ export function pendingReport(pid: number | null): Promise<void> | undefined {
   return pid === null ? undefined : openPipes.get(pid)
 }
 
-/** Tells the command that has started this node that the node is ready. */
+/** Reports readiness to the command that has started this node. */
 export function reportReady(): void {
   if (process.env[variable] !== '1') return
   delete process.env[variable]

@@ -29,7 +29,7 @@ export interface HttpOptions {
   readonly console?: ConsoleSettings
 }
 
-/** A cluster of `samsa http`. The browser receives it before any login, so it must contain no secret. */
+/** A cluster of `samsa http`. The browser receives it before authentication, so it must contain no secret. */
 export interface ConsoleCluster {
   readonly name: string
   /** The prefix of the cluster's routes, which is empty for a cluster without a profile. */

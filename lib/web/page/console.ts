@@ -1,9 +1,9 @@
-/** The settings that `samsa http` puts into the page. */
+/** The settings that `samsa http` passes to the web UI. */
 import type { ConsoleSettings } from '../http/types.ts'
 
 const encoded = typeof document === 'undefined' ? undefined : document.body.dataset['console']
 
-/** Undefined if a node serves the page. */
+/** Undefined if a node serves the web UI. */
 export const consoleSettings =
   encoded === undefined ? undefined : (JSON.parse(decodeURIComponent(encoded)) as ConsoleSettings)
 

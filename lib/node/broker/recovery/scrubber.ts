@@ -1,5 +1,5 @@
 /**
- * Verifies all stored batches in the background. Consumers rarely read a follower's copy, so its damage would otherwise
+ * Verifies all stored batches in the background. Consumers rarely read a follower's copy, so corruption would otherwise
  * stay unnoticed until that copy is needed. A finding starts the same repair as a failed read.
  */
 import { type LogStore, type ScrubProgress, StorageError } from '../../../../storage/types.ts'

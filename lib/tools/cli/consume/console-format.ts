@@ -12,24 +12,24 @@ export function consoleWriter(properties: readonly (readonly [string, string])[]
     if (!supported.includes(key) && !value.endsWith('.StringDeserializer'))
       throw usageFailure(`--property ${key} is not supported.`, `Use --format, or ${supported.join(', ')}.`)
   const given: Readonly<Record<string, string>> = { 'print.value': 'true', ...Object.fromEntries(properties) }
-  const texts = { ...defaults, ...given }
+  const settings = { ...defaults, ...given }
   const shown = parts.filter((part) => given[`print.${part}`]?.trim().toLowerCase() === 'true')
-  const missing = texts['null.literal']
+  const missing = settings['null.literal']
   return (out, _topic, partition, { timestamp, offset, headers, key, value }) => {
     const pairs = headers.map((header) => `${header.key}:${header.value?.toString() ?? missing}`)
     const fields = {
       timestamp: timestamp < 0 ? 'NO_TIMESTAMP' : `CreateTime:${timestamp}`,
       partition: `Partition:${partition}`,
       offset: `Offset:${offset}`,
-      headers: pairs.join(texts['headers.separator']) || 'NO_HEADERS',
+      headers: pairs.join(settings['headers.separator']) || 'NO_HEADERS',
       key,
       value,
     }
     for (const [index, part] of shown.entries()) {
       const field = fields[part] ?? missing
-      if (index > 0) out.text(texts['key.separator'])
+      if (index > 0) out.text(settings['key.separator'])
       out.write(typeof field === 'string' ? Buffer.from(field) : field)
     }
-    return shown.length === 0 || out.text(texts['line.separator'])
+    return shown.length === 0 || out.text(settings['line.separator'])
   }
 }

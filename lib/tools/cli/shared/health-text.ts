@@ -44,7 +44,7 @@ export function stateCell({ nodes }: Assessment, id: number): string {
   return styled(state, styles[state] ?? 'yellow')
 }
 
-/** Says which writes fail during an outage. */
+/** Describes which writes fail during an outage. */
 export function outageLines({ rating, problems }: Assessment): readonly string[] {
   if (rating !== 'outage') return []
   return Object.entries(failingWrites)

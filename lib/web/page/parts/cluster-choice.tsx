@@ -3,7 +3,7 @@ import { consoleSettings } from '../console.ts'
 import { linkTo } from '../route.ts'
 import { Badge } from './badge.tsx'
 
-/** Switching loads the page again at `view`, so that no data or open form of one cluster appears in another. */
+/** Switching reloads the web UI at `view`, so that no data or open form of one cluster appears in another. */
 export function ClusterChoice({ view }: { readonly view: string }) {
   if (consoleSettings === undefined) return null
   const { current, clusters } = consoleSettings
