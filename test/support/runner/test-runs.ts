@@ -2,7 +2,7 @@
  * Runs test files from dist-test/ in separate processes. The `tap` command is not used because it loads hooks
  * into every process that a test starts, which triples the CPU time of that process.
  */
-import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { SourceMap, type SourceMapPayload } from 'node:module'
 import { availableParallelism } from 'node:os'
 import { dirname, relative, resolve } from 'node:path'
@@ -93,7 +93,9 @@ async function execute({
     (isBackground ? backgroundTimeoutSeconds : timeoutSeconds) *
     Math.max(1, variation?.factor ?? Number(process.env['ROUNDS_FACTOR'] ?? 1))
   const args = files ? ['dist-test/support/runner/shared-process.fixture.js', ...files] : [`dist-test/${name}.test.js`]
-  const violationsPath = resolve(`dist-test/violations-${process.pid}-${runCount++}`)
+  const runId = `${process.pid}-${runCount++}`
+  const violationsPath = resolve(`dist-test/violations-${runId}`)
+  const profilesPath = resolve(`dist-test/profiles-${runId}.json`)
   const { process: child, ended } = await startChild(
     process.execPath,
     [...(isBackground ? backgroundFlags : []), ...args],
@@ -104,9 +106,9 @@ async function execute({
         ...environment,
         SAMSA_POISON_BUFFERS: '1',
         SAMSA_VIOLATIONS_FILE: violationsPath,
-        // No test may reach a cluster in the developer's own profiles.
+        // No test may reach a cluster in the developer's own profiles, or in the profiles of another run.
         SAMSA_PROFILE: undefined,
-        SAMSA_PROFILES_FILE: resolve('dist-test/no-profiles.json'),
+        SAMSA_PROFILES_FILE: profilesPath,
         ...(variation && { SEED: String(variation.seed), ROUNDS_FACTOR: String(variation.factor) }),
         TAP_TIMEOUT: String(limitSeconds),
         NPM_CA_CERTS: certificates,
@@ -123,6 +125,7 @@ async function execute({
   child.stdout.on('data', () => timer.refresh())
   const { code } = await ended
   clearTimeout(timer)
+  rmSync(profilesPath, { force: true })
   const violations = takeViolations(violationsPath).map((text) => `not ok 0 - ${text.replaceAll(/\s+/g, ' ')}\n`)
   return {
     output: Buffer.concat(chunks).toString('utf8') + violations.join(''),
