@@ -39,6 +39,8 @@ const maxSilenceMs: Millis = 2000
 /** The leader derives the time of a fetch from its ticks, so the reported time can be this much too late. */
 const precisionMs: Millis = 50
 const pollMs: Millis = 100
+/** The time in which a running observer finds a new leader, or ends a short pause. */
+const maxUnlistedMs: Millis = 5000
 
 /** Polls the quorum description until every node has been seen alive, is known to be down, or has been silent. */
 export async function quorumLiveness<Quorum extends QuorumProgress>(
@@ -71,6 +73,26 @@ export async function quorumLiveness<Quorum extends QuorumProgress>(
     quorum = await describe()
     if (quorum.leaderId !== first.leaderId) first = quorum
   }
+}
+
+/**
+ * Polls the quorum description until it lists a node, and returns the last description if it never does. A leader lists
+ * only the observers that have fetched from it recently, so one description does not prove that a node is down.
+ */
+export async function quorumListing<Quorum extends QuorumProgress>(
+  describe: () => Promise<Quorum>,
+  nodeId: NodeId,
+  clock: Clock,
+  timeoutMs: Millis,
+): Promise<Quorum> {
+  // The first description may have to wait for an election.
+  let quorum = await describe()
+  const deadline = clock.monotonic() + Math.min(timeoutMs, maxUnlistedMs)
+  while (![...quorum.voters, ...quorum.observers].some(({ id }) => id === nodeId) && clock.monotonic() < deadline) {
+    await delay(clock, pollMs)
+    quorum = await describe()
+  }
+  return quorum
 }
 
 /** Returns the time at which the leader described the quorum, which it reports as its own last fetch. */

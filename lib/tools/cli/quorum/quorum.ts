@@ -9,7 +9,7 @@ import {
   transferLeadership,
 } from '../../../client/admin/quorum.ts'
 import { parseAddress } from '../../../common/address.ts'
-import { leaderTime } from '../../../client/admin/quorum-liveness.ts'
+import { leaderTime, quorumListing } from '../../../client/admin/quorum-liveness.ts'
 import { nodeNames } from '../../../common/enumeration.ts'
 import { toleratedFailures } from '../../../common/stop-safety.ts'
 import { describeLiveQuorum } from '../shared/cluster-health.ts'
@@ -190,7 +190,8 @@ async function resolveVoter(text: string, cluster: Cluster, flags: ClientFlags, 
   const given = parseVoter(text)
   if (given !== undefined) return given
   const id = parseNodeId(text)
-  const { voters, observers } = await describeQuorum(cluster, timeoutMs)
+  const describe = (): Promise<QuorumDescription> => describeQuorum(cluster, timeoutMs)
+  const { voters, observers } = await quorumListing(describe, id, cluster.deps.clock, timeoutMs)
   if (voters.some((replica) => replica.id === id)) throw new Failure(exit.conflict, `node ${id} is already a voter.`)
   const member = observers.find((replica) => replica.id === id)
   const local = (await readState(flags.dir))?.nodes.find((replica) => replica.id === id)
