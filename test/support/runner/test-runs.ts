@@ -100,7 +100,9 @@ async function execute({
     process.execPath,
     [...(isBackground ? backgroundFlags : []), ...args],
     {
-      detached: isBackground && process.platform === 'linux',
+      // Linux shares the CPU between sessions first. In a common session, all runs together would get the share of one
+      // detached node, and a run with many busy threads would starve the others.
+      detached: process.platform === 'linux',
       stdio: ['ignore', 'pipe', 'pipe'],
       env: {
         ...environment,
