@@ -8,12 +8,7 @@ import { stdoutOf } from '../support/children.ts'
 import { type ClusterProcesses, startCluster } from '../support/cluster-processes.ts'
 import { runCommand, untilCauseIsNamed } from '../support/commands.ts'
 import { until } from '../support/waiting.ts'
-
-/**
- * Timeouts that are long enough for a loaded machine not to cause fencing or elections. Stopped nodes are still
- * detected.
- */
-const patient = { 'broker.session.timeout.ms': '30000', 'controller.quorum.fetch.timeout.ms': '10000' }
+import { patientDetectors } from '../support/failure-detectors.ts'
 
 /** Returns functions that run commands against the first broker. */
 function commandsFor(cluster: ClusterProcesses) {
@@ -34,7 +29,7 @@ async function started(t: Test, options: Parameters<typeof startCluster>[0]) {
 t.test('the restart checks wait for replicas and voters, and a lost quorum is never shown as healthy', async (t) => {
   const httpPorts = [await freePort(), await freePort(), await freePort()]
   const { cluster, run, ok, json, healthy } = await started(t, {
-    set: { ...patient, 'min.insync.replicas': '2' },
+    set: { ...patientDetectors, 'min.insync.replicas': '2' },
     setOf: (id) => ({ 'samsa.http.listener': `http://127.0.0.1:${httpPorts[id - 1]}` }),
   })
   const get = async (id: number, path: string) => {
@@ -69,6 +64,8 @@ t.test('the restart checks wait for replicas and voters, and a lost quorum is ne
 
   await Promise.all([cluster.node(2).kill(), cluster.node(3).kill()])
   assertMatch(t, await json('status'), { healthy: false })
+  // The status below also lacks a leader if its short timeout expires.
+  await until('node 1 has lost the leader', () => cluster.node(1).hasLostQuorumLeader)
   await until('the quorum has no leader', async () => (await json('status --timeout 1')).quorum === null)
   assertMatch(
     t,
@@ -81,7 +78,7 @@ t.test('the restart checks wait for replicas and voters, and a lost quorum is ne
 t.test('a cluster shrinks with decommission and grows with rebalance', async (t) => {
   const { cluster, run, ok, json, healthy } = await started(t, {
     roles: Array.from({ length: 4 }, () => 'broker,controller'),
-    set: patient,
+    set: patientDetectors,
   })
   const brokersOf = async (topic: string): Promise<number[]> => {
     const { topics } = await cluster.node(1).metadata()
@@ -142,7 +139,7 @@ t.test('a cluster shrinks with decommission and grows with rebalance', async (t)
 t.test('decommissioning a dead broker moves all replicas that have a leader, and none of another broker', async (t) => {
   const { cluster, run, ok, json, healthy } = await started(t, {
     roles: ['broker,controller', 'broker', 'broker', 'broker', 'broker'],
-    set: patient,
+    set: patientDetectors,
   })
   const partitionsOn = async (id: number, topic: string): Promise<number[]> => {
     const { topics } = await cluster.node(1).metadata()
@@ -173,7 +170,7 @@ t.test('dedicated brokers and a dedicated controller', async (t) => {
   }
   const { cluster, run, ok, json } = await started(t, {
     roles: ['broker', 'broker', 'controller'],
-    set: patient,
+    set: patientDetectors,
     setOf: (id) => (id === 3 ? {} : brokerSettings),
   })
   const peer = (id: number): string => `127.0.0.1:${cluster.node(id).peerPort}`

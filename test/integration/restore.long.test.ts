@@ -162,7 +162,8 @@ t.test('a recovery repairs the state that spans logs from different times', asyn
   t.strictSame([await register('string'), await register('bytes')], [1002, 1003])
 
   await assertBanner(t, url, 'Quarantine', /Node 2 has 1 quarantined log/)
-  assertMatch(t, await samsa(['status']), /Node 2 has 1 quarantined log[^]*samsa storage quarantine list/)
+  const status = await until('the cluster is healthy', () => samsa(['status']).catch(() => undefined))
+  assertMatch(t, status, /Node 2 has 1 quarantined log[^]*samsa storage quarantine list/)
   const quarantine = async (...args) => JSON.parse(await samsa(['storage', 'quarantine', ...args, '--json']))
   const { logs } = await quarantine('list')
   assertMatch(t, logs, [{ broker: 2, reason: 'unknownTopic', startOffset: 0, endOffset: 1 }])

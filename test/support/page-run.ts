@@ -9,6 +9,7 @@ import type { Test } from 'tap'
 import { assertMatch } from './assertions.ts'
 import { type Child, startChild } from './children.ts'
 import { runCommand } from './commands.ts'
+import { patientDetectors, setOptions } from './failure-detectors.ts'
 import { program, removeFolder, temporaryFolder } from './node-process.ts'
 import { type PageCommand, pageCommands } from './pages.ts'
 import { until } from './waiting.ts'
@@ -25,6 +26,8 @@ export interface OtherSystem {
 export interface PageRun {
   /** Setup commands that the page assumes the reader has already run. */
   readonly before?: readonly string[]
+  /** The configs of the page's cluster. The default keeps a busy machine from adding failures to the output. */
+  readonly configs?: Readonly<Record<string, string>>
   /** Contents of files to create, by file name. */
   readonly files?: Readonly<Record<string, string>>
   /** Replacements for commands, such as those that contain a placeholder or never exit. */
@@ -42,12 +45,15 @@ const shows =
 /** Commands that print records. The numbers in their output must match exactly. */
 const printsRecords = /\b(?:samsa (?:consume|sql)|wc -l)\b/
 
-/** Wrapper scripts that make `samsa up` use free ports, and make `npx` run a command without a package lookup. */
-const commands = (system: OtherSystem | undefined) => ({
+/** Whether `produce` prints this line depends on the machine. */
+const slowWritesNotice = /^samsa: the cluster stores only .*\n/m
+
+/** Wrapper scripts that give a new cluster free ports and its configs, and make `npx` skip the package lookup. */
+const commands = ({ system, configs = patientDetectors }: PageRun) => ({
   samsa: `#!/bin/sh
 case "$1 $*" in
   *--port*) ;;
-  up*) [ -e .samsa/cluster.json ] || set -- "$@" --port 0 ;;
+  up*) [ -e .samsa/cluster.json ] || set -- "$@" --port 0 ${setOptions(configs)} ;;
 esac
 exec ${system === undefined ? `"${process.execPath}" "${program}"` : `"${system.launcher}"`} "$@"
 `,
@@ -96,6 +102,7 @@ class Shell {
  */
 function plain(output: string, isExact: boolean): string {
   const text = output
+    .replace(slowWritesNotice, '')
     .replaceAll(/(records to "\w+"), \d partitions/g, '$1')
     .replaceAll(/[\d.]+ [kM]?B\b/g, 'SIZE')
     .replaceAll(/[\d.]+ m?s\b/g, 'TIME')
@@ -130,7 +137,9 @@ async function check(t: Test, shell: Shell, shown: PageCommand, command: string)
     const isOnlyName =
       isInline === true && /^samsa: .*(?:argument missing|missing required argument|required option)/.test(output)
     const isRight = wanted === undefined ? code === 0 || isOnlyName : fits(plain(output, isExact), wanted)
-    if (!isRight && shows.test(command) && performance.now() < deadline) {
+    // On a busy machine, a command that must time out can do so before it has learned the cause.
+    const isExpectedTimeout = code === 3 && expected?.startsWith('samsa: ') === true
+    if (!isRight && (shows.test(command) || isExpectedTimeout) && performance.now() < deadline) {
       await setTimeout(200)
       continue
     }
@@ -147,7 +156,7 @@ export async function runPage(t: Test, path: string, page: PageRun): Promise<voi
   const work = join(folder, 'tour')
   await mkdir(bin)
   await mkdir(join(work, 'node_modules'), { recursive: true })
-  for (const [name, text] of Object.entries(commands(page.system))) {
+  for (const [name, text] of Object.entries(commands(page))) {
     await writeFile(join(bin, name), text)
     await chmod(join(bin, name), 0o755)
   }

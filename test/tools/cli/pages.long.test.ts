@@ -1,5 +1,6 @@
 /** Runs the commands in the introductory documentation pages, each page on a fresh cluster. */
 import t from 'tap'
+import { kafkaDetectors } from '../../support/failure-detectors.ts'
 import { type PageRun, runPage } from '../../support/page-run.ts'
 import { pageSection } from '../../support/pages.ts'
 
@@ -18,9 +19,9 @@ const firstProgram = (path: string, heading: string): string =>
 
 const pages: Readonly<Record<string, PageRun>> = {
   'docs/start/tutorial.md': {
+    configs: { ...kafkaDetectors, 'log.cleaner.backoff.ms': '500' },
     omitted: { 'samsa chaos run': aMinute },
     instead: {
-      'samsa up': 'samsa up --set log.cleaner.backoff.ms=500',
       'kill %1 %2': 'kill %1 %2; wait',
       // Delete the topic "another", which may have been created despite the missing majority and would change the
       // counts.
@@ -128,6 +129,8 @@ ${firstProgram('docs/test/temporary-clusters.md', '## Inject faults')}`,
     omitted: { 'samsa explain group billing': 'needs a stuck group; test/client/explain' },
   },
   'docs/test/cluster-faults.md': {
+    // The duration of the faults suits the default timeouts.
+    configs: {},
     before: ['samsa up'],
     instead: {
       'samsa chaos run --seconds 300 --seed 7': 'samsa chaos run --seconds 3 --seed 7 --rate 100',

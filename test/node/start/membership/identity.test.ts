@@ -183,30 +183,32 @@ t.test('the listed voters bootstrap a cluster together', async (t) => {
   await assertRejects(t, other, { name: 'StartError', message: /belong to cluster .* but this node is configured for/ })
 })
 
-t.test('the listed voters listen for an existing cluster before they bootstrap a new one', async (t) => {
-  const network: Network = new Map()
-  const listed = voters.map(({ id, address }) => ({ id, address }))
-  const bootstrap = listed.map(({ address }) => address)
-  const stores = await Promise.all(listed.map(freshStore))
-  const clock = new VirtualClock()
-  const identities = await Promise.all(
-    listed.map(async ({ id, address }, index) => {
-      const identity = await establishIdentity(
-        stores[index],
-        { ...wanted, nodeId: id, clusterId: undefined, voters: listed, bootstrap, address },
-        {
-          ...portsOf(network, address),
-          clock,
-          // A broker of the existing cluster reaches only the last voter, and only after its longest backoff.
-          callingClusters: () => (id === 3 && clock.monotonic() >= defaultPeerLimits.maxBackoffMs ? [clusterId] : []),
-        },
-      )
-      network.set(address, () => ({ ...identity, isFormatted: true, voters: identity.initialVoters }))
-      return [identity.clusterId, identity.initialVoters]
-    }),
-  )
-  t.strictSame(identities, Array(3).fill([clusterId, []]))
-})
+for (const count of [1, 3])
+  t.test(`a quorum of ${count} listens for an existing cluster before it bootstraps a new one`, async (t) => {
+    const network: Network = new Map()
+    const listed = voters.slice(0, count).map(({ id, address }) => ({ id, address }))
+    const bootstrap = listed.map(({ address }) => address)
+    const stores = await Promise.all(listed.map(freshStore))
+    const clock = new VirtualClock()
+    const identities = await Promise.all(
+      listed.map(async ({ id, address }, index) => {
+        const identity = await establishIdentity(
+          stores[index],
+          { ...wanted, nodeId: id, clusterId: undefined, voters: listed, bootstrap, address },
+          {
+            ...portsOf(network, address),
+            clock,
+            // A broker of the existing cluster reaches only the last voter, and only after its longest backoff.
+            callingClusters: () =>
+              id === count && clock.monotonic() >= defaultPeerLimits.maxBackoffMs ? [clusterId] : [],
+          },
+        )
+        network.set(address, () => ({ ...identity, isFormatted: true, voters: identity.initialVoters }))
+        return [identity.clusterId, identity.initialVoters]
+      }),
+    )
+    t.strictSame(identities, Array(count).fill([clusterId, []]))
+  })
 
 t.test('a voter that stopped before its directory was formatted is still one of the initial voters', async (t) => {
   const network: Network = new Map()

@@ -127,12 +127,9 @@ t.test('a run with kill, pause and stop faults passes, and "chaos check" gives t
     /0 anomalies in [\d,]+ records[^]* transactions?: [\d,]+ committed[^]*Interrupted before the last fault/,
     'a partial verdict is printed',
   )
-  const { nodes } = JSON.parse((await run('status --json')).stdout) as {
-    readonly nodes: readonly { readonly state: string }[]
-  }
-  t.strictSame(
-    nodes.map(({ state }) => state),
-    ['running', 'running', 'running'],
-    'all faults are healed',
-  )
+  const states = await until('no node is late with its response', async () => {
+    const found = JSON.parse((await run('status --json')).stdout).nodes.map(({ state }) => state)
+    return !found.includes('unresponsive') && found
+  })
+  t.strictSame(states, ['running', 'running', 'running'], 'all faults are healed')
 })

@@ -4,6 +4,7 @@ import t from 'tap'
 import { assertMatch } from '../../../support/assertions.ts'
 import { stdoutOf } from '../../../support/children.ts'
 import { runCommand } from '../../../support/commands.ts'
+import { patientDetectors, setOptions } from '../../../support/failure-detectors.ts'
 import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 import { until } from '../../../support/waiting.ts'
 
@@ -18,7 +19,7 @@ t.test('a replica is reported for as long as a throttle stalls it', async (t) =>
     await removeFolder(folder)
   })
   const explained = async () => JSON.parse(await run('explain orders --json'))
-  const { nodes } = JSON.parse(await run('up --port 0 --json'))
+  const { nodes } = JSON.parse(await run(`up --port 0 --json ${setOptions(patientDetectors)}`))
   await run('topic create orders --partitions 2 -c leader.replication.throttled.replicas=*')
   const [leader, replica] = (await explained()).partitions[0].state.replicas
   const metricIs = (count: number) =>

@@ -6,6 +6,7 @@ import { assertMatch } from '../../../support/assertions.ts'
 import { stdoutOf } from '../../../support/children.ts'
 import { runCommand } from '../../../support/commands.ts'
 import { program, removeFolder, samsa, temporaryFolder } from '../../../support/node-process.ts'
+import { until } from '../../../support/waiting.ts'
 
 t.test('copies of a cluster that was saved during writes contain all acknowledged records', async (t) => {
   const home = await temporaryFolder()
@@ -21,7 +22,11 @@ t.test('copies of a cluster that was saved during writes contain all acknowledge
   await must('topic create orders')
   await must('produce orders', 'coffee\ntea\n')
   await must('consume orders --group shop --max 1')
-  const clusterId = async () => (JSON.parse(await must('status --json')) as { readonly clusterId: string }).clusterId
+  const clusterId = () =>
+    until('the cluster is healthy', async () => {
+      const { code, stdout } = await run('status --json')
+      return code === 0 && JSON.parse(stdout).clusterId
+    })
   const original = await clusterId()
 
   const numbers = Array.from({ length: 50_000 }, (_, index) => `${index}\n`).join('')

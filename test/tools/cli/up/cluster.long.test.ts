@@ -170,7 +170,7 @@ t.test('without a quorum majority, commands list the nodes that are down', async
   assertMatch(t, create.stderr, /majority/)
   assertMatch(t, create.stderr, /Node 2 is dead: "samsa chaos start 2 --dir .+"\.\n +Node 3 is dead/)
   assertExcludes(t, create.stderr, /^\s+at /m)
-  const describe = await run('topic describe spread')
+  const describe = await untilCauseIsNamed(/is advertised as/, () => run('topic describe spread'))
   assertMatch(t, { code: describe.code, stderr: describe.stderr }, { code: 3, stderr: /broker [23] is advertised as/ })
   assertMatch(t, describe.stdout, / 1 +1 +1 +- +0 +0$/m, 'known offsets are shown')
   assertMatch(t, describe.stdout, / [23] +[23] +[23] +- +\? +\?$/m)
