@@ -174,41 +174,17 @@ async function dedicatedController(t) {
   return cluster
 }
 
-const introductionOf = (node) =>
-  askIntroduction(address(node), new Connector(defaultPeerLimits, plainTransport, systemClock))
-
-/**
- * Wipes and starts the controllers until they join the cluster of a running broker, and returns their introductions.
- * They listen for that broker only briefly, so it can miss them on a busy machine. identity.test.ts checks the duration
- * with a simulated clock.
- */
-function rejoinWiped(controllers) {
-  const formatted = (node) =>
-    until(`node ${node.id} has a cluster`, async () => {
-      const response = await introductionOf(node)
-      return response.isFormatted === true && response
-    })
-  return until('the wiped controllers join the existing cluster', async () => {
-    await Promise.all(controllers.map((node) => node.kill()))
-    for (const node of controllers) await node.wipe()
-    await Promise.all(controllers.map((node) => node.begin()))
-    const introductions = await Promise.all(controllers.map(formatted))
-    return introductions.some(({ voters }) => voters.length === 0) && introductions
-  })
-}
-
 for (const brokerState of ['stopped', 'running']) {
   t.test(`the metadata of a wiped controller is recovered from a broker that was ${brokerState}`, async (t) => {
     const { nodes, consume } = await dedicatedController(t)
     const [broker, controller] = nodes
-    if (brokerState === 'running') {
-      await rejoinWiped([controller])
-      await logged(controller, 'joining it instead of bootstrapping a new cluster')
-    } else {
-      await broker.stop()
-      await controller.kill()
-      await controller.wipe()
-      await controller.start()
+    if (brokerState === 'stopped') await broker.stop()
+    await controller.kill()
+    await controller.wipe()
+    await controller.begin()
+    if (brokerState === 'running') await logged(controller, 'joining it instead of bootstrapping a new cluster')
+    else {
+      await controller.ready()
       await broker.begin()
       await logged(broker, 'two clusters that were both bootstrapped with the id')
     }
@@ -219,6 +195,9 @@ for (const brokerState of ['stopped', 'running']) {
   })
 }
 
+const introductionOf = (node) =>
+  askIntroduction(address(node), new Connector(defaultPeerLimits, plainTransport, systemClock))
+
 t.test('three wiped controllers do not bootstrap a new cluster while a broker is running', async (t) => {
   const roles = ['broker', 'controller', 'controller', 'controller']
   const { nodes } = await createNodes(t, roles, ([, ...controllers]) => listedVoters(controllers))
@@ -227,8 +206,15 @@ t.test('three wiped controllers do not bootstrap a new cluster while a broker is
   const { clusterId } = await broker.metadata()
   await Promise.all(controllers.map((node) => node.kill()))
   await logged(broker, 'lost the leader of the metadata quorum')
-  for (const introduction of await rejoinWiped(controllers))
-    t.strictSame([introduction.clusterId, introduction.voters], [clusterId, []], 'the controller has joined')
+  for (const node of controllers) await node.wipe()
+  await Promise.all(controllers.map((node) => node.begin()))
+  for (const node of controllers) {
+    const introduction = await until(`node ${node.id} has a cluster`, async () => {
+      const response = await introductionOf(node)
+      return response.isFormatted === true && response
+    })
+    t.strictSame([introduction.clusterId, introduction.voters], [clusterId, []], `node ${node.id} has joined`)
+  }
 })
 
 t.test('a sole controller that was restored from a backup stops before any broker follows it', async (t) => {

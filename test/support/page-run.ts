@@ -26,7 +26,7 @@ export interface OtherSystem {
 export interface PageRun {
   /** Setup commands that the page assumes the reader has already run. */
   readonly before?: readonly string[]
-  /** The configs of the page's cluster. The default keeps a busy machine from adding failures to the output. */
+  /** The configs of a new cluster. The default keeps a busy machine from adding failures to the output. */
   readonly configs?: Readonly<Record<string, string>>
   /** Contents of files to create, by file name. */
   readonly files?: Readonly<Record<string, string>>

@@ -108,7 +108,9 @@ t.test('a consumer that starts at the end has lost records, and is not reported 
   const options = '--out invoices --expect at-least-once --partitions 24 --rate 10 --seconds 600'.split(' ')
   const { stdout } = await check('latest', program, options)
   // Depending on the timing, the records whose cause is not proven form a second finding of the same kind.
-  const findings = [...new Set(stdout.match(/^RED +\S+ \S+|auto\.offset\.reset/gm))]
+  const findings = stdout
+    .replace(/^RED +Missing output.*\n +The cause above could also explain/m, '')
+    .match(/^RED +\S+ \S+|auto\.offset\.reset/gm)
   t.strictSame(findings, ['RED  Missing output', 'auto.offset.reset'], 'the findings', { stdout })
 })
 
