@@ -162,7 +162,7 @@ ${firstProgram('docs/test/temporary-clusters.md', '## Inject faults')}`,
     },
     omitted: {
       'samsa down --wipe': 'every page ends with it',
-      'samsa profile use NAME --forget-local': 'test/tools/cli/target/selection.long.test.ts',
+      'samsa profile use --forget-local': 'test/tools/cli/target/selection.long.test.ts',
       'samsa up --secure': 'test/tools/cli/up/secure.long.test.ts',
     },
   },

@@ -3,7 +3,7 @@ import { parseTime } from '../../../common/time-text.ts'
 import type { BackupChoice } from '../../backup/select.ts'
 import { durationMs, integer, InvalidValue } from '../../common/values.ts'
 import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
-import { positiveNumber } from '../shared/parsers.ts'
+import { seconds } from '../shared/parsers.ts'
 
 const locationHelp = 'a folder, or s3://BUCKET/PREFIX'
 
@@ -34,7 +34,7 @@ const onLocation = (backup: CliCommand, name: string, description: string) =>
     .command(name)
     .description(description)
     .argument('<location>', locationHelp)
-    .option('--timeout <seconds>', 'how long to retry', positiveNumber, 15)
+    .option('--timeout <seconds>', 'how long to retry', seconds, 15)
     .option('--json', 'print JSON')
     .option('--verbose', 'on failure, show details')
     .note(s3Help)

@@ -5,7 +5,7 @@ import { runDefaults } from '../../chaos/core/schedule.ts'
 import { integer } from '../../common/values.ts'
 import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
 import { configEntry } from '../shared/config-units.ts'
-import { keyValue, names, positiveNumber, variableNames } from '../shared/parsers.ts'
+import { keyValue, names, seconds, variableNames } from '../shared/parsers.ts'
 
 /** The time limit of `chaos app` without `--seconds`, for all faults and for `--only`. */
 export const defaultSeconds = { exhaustive: 600, only: 60 } as const
@@ -76,7 +76,7 @@ const declareInputAndFaults = (chaos: CliCommand) =>
     .option(
       '--seconds <seconds>',
       `how long to inject faults (default: until all crash points were tried, at most ${defaultSeconds.exhaustive})`,
-      positiveNumber,
+      seconds,
     )
     .option('--require-coverage', 'fail unless all reachable crash points were tried')
     .option(
@@ -102,11 +102,11 @@ export const declareChaosApp = (chaos: CliCommand) =>
       'additional environment variable to set to the bootstrap address; can be repeated',
       variableNames,
     )
-    .option('--start <seconds>', 'how long the application may take to start consuming', positiveNumber, 10)
+    .option('--start <seconds>', 'how long the application may take to start consuming', seconds, 10)
     .option(
       '--recovery <seconds>',
       'how long the application may go without progress after the last fault',
-      positiveNumber,
+      seconds,
       30,
     )
     .option('--nodes <count>', 'number of nodes', integer(1, 99), 3)
@@ -123,7 +123,7 @@ export const declareChaosApp = (chaos: CliCommand) =>
       integer(0),
       100,
     )
-    .option('--pause-between <seconds>', 'mean time between random faults', positiveNumber, runDefaults.pauseBetween)
+    .option('--pause-between <seconds>', 'mean time between random faults', seconds, runDefaults.pauseBetween)
     .examples(
       'samsa chaos app --in orders --out invoices -- node billing.js',
       'samsa chaos app --in orders --out invoices --match id=order.id --sample orders.jsonl -- python billing.py',

@@ -6,14 +6,14 @@ import { defaultRunKinds, diskLossKinds, runDefaults } from '../../chaos/core/sc
 import type { ProcessAction } from '../../local-chaos/node-actions.ts'
 import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
 import { integer } from '../../common/values.ts'
-import { positiveNumber } from '../shared/parsers.ts'
+import { seconds } from '../shared/parsers.ts'
 import { type FaultKind, faultOptionFlags, faultTable, optionsOfFault } from '../../../common/fault-table.ts'
 
 export const targets = 'node ids, "controller" for the active one, "leader:TOPIC/PARTITION", "random" or "all"'
 
 /** Declares a subcommand with the options that all node commands share. */
 export const declareAct = (chaos: CliCommand, name: string) =>
-  chaos.command(name).option('--timeout <seconds>', 'how long to retry', positiveNumber, 30).dirOptions()
+  chaos.command(name).option('--timeout <seconds>', 'how long to retry', seconds, 30).dirOptions()
 
 export type ChaosFlags = FlagsOf<typeof declareAct>
 
@@ -29,7 +29,7 @@ export const declareSignal = (
     .examples(...examples)
 
 export const withGrace = (command: CliCommand<[string[]], ChaosFlags>) =>
-  command.option('--grace <seconds>', 'how long a node may take to stop before it is killed', positiveNumber, 15)
+  command.option('--grace <seconds>', 'how long a node may take to stop before it is killed', seconds, 15)
 
 export const declareStart = (chaos: CliCommand) =>
   declareSignal(
@@ -80,7 +80,7 @@ export const declareTrigger = (chaos: CliCommand) =>
     .option('--times <count>', 'number of requests', integer(1, 100_000), 1)
     .option('--error <name>', 'Kafka error for the action "error" (default: a retriable error)')
     .option('--pid <pid>', 'process for the action "kill"', integer(2, 2 ** 31 - 1))
-    .option('--timeout <seconds>', 'how long to wait for the requests', positiveNumber, 60)
+    .option('--timeout <seconds>', 'how long to wait for the requests', seconds, 60)
     .option('--background', 'return as soon as the fault is armed')
     .dirOptions()
     .examples(
@@ -95,7 +95,7 @@ export const declareChaosRun = (chaos: CliCommand) =>
   chaos
     .command('run')
     .description('inject random faults under load, check every record, and give a verdict')
-    .option('--seconds <seconds>', 'how long to inject faults', positiveNumber, 60)
+    .option('--seconds <seconds>', 'how long to inject faults', seconds, 60)
     .option(
       '--seed <number>',
       'random seed; the same seed injects the same faults (default: random, and printed)',
@@ -105,7 +105,7 @@ export const declareChaosRun = (chaos: CliCommand) =>
       '--faults <kinds>',
       `comma-separated faults to inject: ${defaultRunKinds.join(', ')}; injected only if listed: ${diskLossKinds.join(', ')}`,
     )
-    .option('--pause-between <seconds>', 'mean time between faults', positiveNumber, runDefaults.pauseBetween)
+    .option('--pause-between <seconds>', 'mean time between faults', seconds, runDefaults.pauseBetween)
     .option('--hold <time>', 'how long each fault lasts: 20s (default: a few seconds, and longer for partial faults)')
     .option(
       '--max-outage <time>',
@@ -134,7 +134,7 @@ export const declareChaosRun = (chaos: CliCommand) =>
     .option(
       '--recovery <seconds>',
       'how long to wait for all replicas to be in sync, before the first fault and after the last',
-      positiveNumber,
+      seconds,
       30,
     )
     .dirOptions()

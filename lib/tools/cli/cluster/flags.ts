@@ -2,7 +2,7 @@
 import { byteCount, integer } from '../../common/values.ts'
 import { fewerRacksHelp } from '../reassign/flags.ts'
 import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
-import { integers, positiveNumber } from '../shared/parsers.ts'
+import { integers, seconds } from '../shared/parsers.ts'
 
 const throttleHelp = "limit each broker's reassignment traffic, in bytes per second, such as 10M"
 const concurrencyHelp = 'maximum number of partitions that one broker sends or receives at the same time'
@@ -13,7 +13,7 @@ export const declareSafeToStop = (cluster: CliCommand) =>
     .command('safe-to-stop')
     .description('check that partitions and the quorum stay available if a node stops now')
     .argument('<node>', 'id of the node', integer(0))
-    .option('--wait [seconds]', 'wait until it is safe, optionally with a timeout', positiveNumber)
+    .option('--wait [seconds]', 'wait until it is safe, optionally with a timeout', seconds)
     .clientOptions()
     .examples('samsa cluster safe-to-stop 2', 'samsa cluster safe-to-stop 2 --wait 600')
     .note('This command exits with 0 if it is safe to stop the node, and with 1 if it is not.')
@@ -42,7 +42,7 @@ export const declareDecommission = (cluster: CliCommand) =>
     .option('--throttle <bytes>', throttleHelp, byteCount)
     .option('--concurrent-moves <count>', concurrencyHelp, integer(1), defaultConcurrentMoves)
     .option('-y, --yes', fewerRacksHelp)
-    .option('--wait [seconds]', 'also wait for the nodes to be stopped, optionally with a timeout', positiveNumber)
+    .option('--wait [seconds]', 'also wait for the nodes to be stopped, optionally with a timeout', seconds)
     .dryRunOption()
     .clientOptions()
     .note('If this command is interrupted, the moves that have started continue. Run it again to resume.')
@@ -54,7 +54,7 @@ const declareMaintenance = (maintenance: CliCommand, name: string) =>
   maintenance
     .command(name)
     .argument('<node>', 'id of the node', integer(0))
-    .option('--wait <seconds>', 'how long to wait for the node (default: no limit)', positiveNumber)
+    .option('--wait <seconds>', 'how long to wait for the node (default: no limit)', seconds)
     .dryRunOption()
     .clientOptions()
 

@@ -1,6 +1,6 @@
 /** Declares the arguments and flags of `samsa connect`, and their parsed types. */
 import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
-import { distinct, positiveNumber } from '../shared/parsers.ts'
+import { distinct, seconds } from '../shared/parsers.ts'
 import { integer } from '../../common/values.ts'
 
 export const declareConnectRun = (connect: CliCommand) =>
@@ -29,7 +29,7 @@ export const declareRestCommand = (connect: CliCommand, name: string, descriptio
       '--url <url>',
       'URL of a Samsa or Kafka Connect worker (default: SAMSA_CONNECT, else http://127.0.0.1:8083)',
     )
-    .option('--timeout <seconds>', 'how long to retry', positiveNumber, 15)
+    .option('--timeout <seconds>', 'how long to retry', seconds, 15)
     .option('--json', 'print JSON')
     .option('--verbose', 'on failure, show details')
 

@@ -1,6 +1,6 @@
 /** Declares the arguments and flags of `samsa consume`, and their parsed types. */
 import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
-import { distinct, integers, keyValue } from '../shared/parsers.ts'
+import { distinct, integers, keyValue, milliseconds } from '../shared/parsers.ts'
 import { integer } from '../../common/values.ts'
 import { registryOption } from '../shared/registry-flags.ts'
 import { timeHelp } from '../shared/time.ts'
@@ -34,7 +34,7 @@ export const declareConsume = (program: CliCommand) =>
       'beginning',
     )
     .option('--until <place>', 'stop before this offset or time, or at the current end if that comes first')
-    .option('--timeout-ms <ms>', 'exit when no record has arrived for this long', integer(1, 0x7fffffff))
+    .option('--timeout-ms <ms>', 'exit when no record has arrived for this long', milliseconds)
     .option('-p, --partition <numbers>', 'only these partitions', integers(0))
     .option('-n, --max <count>', 'stop after this many records', integer(0))
     .option('-e, --exit-at-end', 'exit after reading the records that existed when the command started')

@@ -2,7 +2,7 @@
 import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
 import { configEntry } from '../shared/config-units.ts'
 import { integer } from '../../common/values.ts'
-import { positiveNumber, variableNames } from '../shared/parsers.ts'
+import { seconds, variableNames } from '../shared/parsers.ts'
 import { advertiseOption, hostOption } from '../shared/address-flags.ts'
 
 /** Declares a command with the options of a temporary cluster. */
@@ -15,7 +15,7 @@ const declareTemporary = (program: CliCommand, name: string) =>
     .option(...hostOption)
     .option(...advertiseOption)
     .option('--secure', 'enable TLS and authentication; the credentials are in KAFKA_SASL_USERNAME and other variables')
-    .option('--timeout <seconds>', 'how long to wait until all nodes are ready', positiveNumber, 60)
+    .option('--timeout <seconds>', 'how long to wait until all nodes are ready', seconds, 60)
 
 export const declareFixture = (program: CliCommand) =>
   declareTemporary(program, 'fixture')

@@ -1,6 +1,6 @@
 /** Declares the arguments and flags of `samsa group`, and their parsed types. */
 import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
-import { distinct, namesAmong, positiveNumber, signedInteger, topicPartitions } from '../shared/parsers.ts'
+import { distinct, namesAmong, seconds, signedInteger, topicPartitions } from '../shared/parsers.ts'
 import { integer, durationMs } from '../../common/values.ts'
 import { time, timeHelp } from '../shared/time.ts'
 
@@ -38,7 +38,7 @@ export const declareLagBy = (group: CliCommand) =>
       new Option('--by <what>', 'print one row per topic or one row per partition').choices(['topic', 'partition']),
     )
     .addOption(new Option('-w, --watch', 'refresh the lag per topic until Ctrl-C').implies({ interval: 2 }))
-    .option('--interval <seconds>', 'time between updates with --watch (default: 2)', positiveNumber)
+    .option('--interval <seconds>', 'time between updates with --watch (default: 2)', seconds)
     .clientOptions()
     .examples('samsa group lag', 'samsa group lag billing', 'samsa group lag billing --watch')
 

@@ -3,7 +3,7 @@ import { integer } from '../../common/values.ts'
 import type { CliCommand, ClientFlags, FlagsOf } from '../shared/base-command.ts'
 import { configEntry } from '../shared/config-units.ts'
 import { recordMapHelp } from '../shared/help.ts'
-import { keyValue, names, positiveNumber } from '../shared/parsers.ts'
+import { keyValue, names, seconds } from '../shared/parsers.ts'
 
 export const clustersHelp =
   'Name the source with --from-profile, or with --from and --from-config, and the target likewise. A side that is not named is the cluster that other commands use.'
@@ -64,9 +64,9 @@ export const declareCutover = (mirror: CliCommand) =>
   withSettings(mirror.command('cutover'))
     .description('compare the topics that --keep-offsets has copied with the source, and open them for producers')
     .option('-y, --yes', 'state that the producers have stopped, instead of being asked after the comparison')
-    .option('--answer-timeout <seconds>', 'how long to wait for the answer without a terminal', positiveNumber, 600)
+    .option('--answer-timeout <seconds>', 'how long to wait for the answer without a terminal', seconds, 600)
     .option('--without-source', 'open the topics as they are, because the source is gone')
-    .option('--quiet-period <seconds>', 'how long the source must have had no writes', positiveNumber, 5)
+    .option('--quiet-period <seconds>', 'how long the source must have had no writes', seconds, 5)
     .dryRunOption('only compare the records that have been copied')
     .clientOptions()
     .examples('samsa mirror cutover --from-profile old --to-profile new --topics orders,payments')

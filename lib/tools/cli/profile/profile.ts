@@ -92,6 +92,11 @@ export async function profileList(flags: ProfileFlags): Promise<void> {
 }
 
 export async function profileUse(name: string | undefined, flags: ProfileUseFlags): Promise<void> {
+  if (name === undefined && flags.none !== true && flags.forgetLocal === true) {
+    await forgetLocalClusters()
+    if (flags.json === true) return printJson({ current: readProfiles().current })
+    return print('Destructive commands in this folder may now use other clusters.')
+  }
   if ((name === undefined) !== (flags.none === true)) throw usageFailure('specify either a profile or --none.')
   await updateProfiles((before) => ({
     ...before,

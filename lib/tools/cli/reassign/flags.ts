@@ -1,7 +1,7 @@
 /** Declares the arguments and flags of `samsa reassign`, and their parsed types. */
 import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
 import { byteCount, integer } from '../../common/values.ts'
-import { integers, names, positiveNumber } from '../shared/parsers.ts'
+import { integers, names, seconds } from '../shared/parsers.ts'
 
 const planFile =
   'plan in the format of "samsa reassign plan --json" or kafka-reassign-partitions; "-" is standard input'
@@ -43,7 +43,7 @@ export const declareReassignExecute = (reassign: CliCommand) =>
       "limit each broker's reassignment traffic, in bytes per second, such as 10M",
       byteCount,
     )
-    .option('--wait [seconds]', 'wait for the reassignment to complete, optionally with a timeout', positiveNumber)
+    .option('--wait [seconds]', 'wait for the reassignment to complete, optionally with a timeout', seconds)
     .option('-y, --yes', fewerRacksHelp)
     .dryRunOption()
     .clientOptions()

@@ -5,7 +5,7 @@ import { Command, type CommandOptions, Option as PlainOption } from 'commander'
 import { exit, exitCodeHelp } from '../../common/failure.ts'
 import { CliHelp, paragraph } from './help.ts'
 import { defaultDir, newClusterDir, statePath } from '../../local-cluster/cluster-files.ts'
-import { positiveNumber } from './parsers.ts'
+import { seconds } from './parsers.ts'
 import type { ComputedFlags } from '../target/resolve.ts'
 import { setClosedOutputRule } from './closed-output.ts'
 import { closedOutputRule, effectOnCluster } from './effects.ts'
@@ -99,7 +99,7 @@ const clientOptions = (command: CliCommand) =>
     )
     .option(...profileOption)
     .option('--dir <path>', `directory of a local cluster ${defaultDirHelp}`)
-    .option('--timeout <seconds>', 'how long to retry', positiveNumber, 15)
+    .option('--timeout <seconds>', 'how long to retry', seconds, 15)
     .option('--json', 'print JSON')
     .option('--verbose', 'on failure, show the protocol error and the broker that sent it')
 
@@ -169,6 +169,8 @@ export class SamsaCommand extends Command {
       setClosedOutputRule(closedOutputRule(name, invocation))
       const run = (await load()) as (...args: readonly unknown[]) => Promise<number | undefined>
       const work = async (given: ClientFlags) => (await run(...first, ...args.slice(0, -2), given)) ?? exit.ok
+      if (name.startsWith('chaos ') && effectOnCluster(name, invocation) === 'destroys')
+        await (await import('../target/checks.ts')).rejectLocalFallback(flags)
       process.exitCode =
         this.#has('--profile') && !checkingOwnTarget.includes(name)
           ? await (

@@ -1,5 +1,6 @@
 /** Parsers for arguments and option values. Each throws InvalidValue for invalid input. */
 import { integer, InvalidValue } from '../../common/values.ts'
+import { longDurationMs } from '../../../common/time-text.ts'
 
 /** Parses a whole number with an optional sign. */
 export function signedInteger(text: string): number {
@@ -13,6 +14,20 @@ export function positiveNumber(text: string): number {
   const value = Number(text)
   if (text.trim() !== '' && value > 0 && value < Infinity) return value
   throw new InvalidValue('Expected a number greater than 0.')
+}
+
+/** Parses a duration into seconds, which is also the unit of a plain number. */
+export function seconds(text: string): number {
+  const ms = longDurationMs(text)
+  const value = ms === undefined ? Number(text) : ms / 1000
+  if (value > 0 && value < Infinity) return value
+  throw new InvalidValue('Expected a number of seconds greater than 0, or a duration such as 500ms, 30s or 5m.')
+}
+
+/** Parses a duration that a timer can hold into milliseconds, which is also the unit of a plain number. */
+export function milliseconds(text: string): number {
+  const ms = longDurationMs(text)
+  return integer(1, 0x7fffffff)(ms === undefined ? text : String(Math.round(ms)))
 }
 
 /** Collects integers from repeated options and comma-separated lists. */

@@ -1,6 +1,6 @@
 /** Declares the arguments and flags of `samsa status`, and their parsed types. */
 import { type CliCommand, type FlagsOf, Option, profileOption } from '../shared/base-command.ts'
-import { positiveNumber } from '../shared/parsers.ts'
+import { seconds } from '../shared/parsers.ts'
 
 export const declareStatus = (program: CliCommand) =>
   program
@@ -17,7 +17,7 @@ export const declareStatus = (program: CliCommand) =>
       'Kafka client properties for TLS and authentication (default: SAMSA_COMMAND_CONFIG)',
     )
     .option(...profileOption)
-    .option('--timeout <seconds>', 'how long to wait for the nodes to respond', positiveNumber, 4)
+    .option('--timeout <seconds>', 'how long to wait for the nodes to respond', seconds, 4)
     .option('--fail-on-warning', 'exit with 1 if there is a warning, such as a disk that will soon be full')
     .option('--wide', 'show all columns, even if the terminal is too narrow')
     .dirOptions()

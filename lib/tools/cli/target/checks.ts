@@ -19,7 +19,8 @@ import {
   variable,
 } from './resolve.ts'
 import { isSameCluster } from './same-cluster.ts'
-import { formerLocalFolders } from './local-folders.ts'
+import { folderOfRemovedCluster } from './local-folders.ts'
+import { defaultDir } from '../../local-cluster/cluster-files.ts'
 
 /** How long a comparison of clusters may take if it can only lead to a warning. */
 const warningMs = 2000
@@ -51,7 +52,7 @@ export async function withCheckedTarget<Flags extends CheckedFlags>(
   const target = await resolveTarget(flags)
   setAdvisedCluster(selectionFlags(target, flags))
   rejectIfReadOnly(target, effect)
-  if (effect === 'destroys') rejectFallThrough(target, flags)
+  if (effect === 'destroys') await rejectFallback(target, flags)
   const isProtected = [target, ...(await checkMentions(target, effect, flags))].some(({ profile }) => profile?.readOnly)
   if (flags.verbose === true) reportIgnoredKeys(target, flags)
   await announceImplicitChoice(target, effect, flags)
@@ -90,14 +91,46 @@ function isCurrentProfile({ source }: Target, flags: CheckedFlags): boolean {
   return source === 'profile' && (flags.profile ?? variable('SAMSA_PROFILE')) === undefined
 }
 
-function rejectFallThrough(target: Target, flags: CheckedFlags): void {
-  const [folder] = isCurrentProfile(target, flags) ? formerLocalFolders() : []
-  if (folder === undefined) return
-  const name = target.profile?.name
-  throw usageFailure(
-    `the local cluster of ${folder} was removed, so this command would use ${describeTarget(target)}.`,
-    `Nothing was changed. Start a local cluster with "samsa up", or add --profile ${name}.\nIf this folder no longer has local clusters, run "samsa profile use ${name} --forget-local".`,
-  )
+/** Whether no flag or variable has named the target. */
+function isImplicit(target: Target, flags: CheckedFlags): boolean {
+  if (target.source !== 'local') return target.source === 'default' || isCurrentProfile(target, flags)
+  return flags.isDirNamed !== true && variable('SAMSA_DIR') === undefined
+}
+
+/** Like the check of a destructive command's target, for a command that can use only a local cluster. */
+export async function rejectLocalFallback(flags: CheckedFlags): Promise<void> {
+  const state = await readState(flags.dir)
+  if (state !== undefined) await rejectFallback(localTarget(state, flags.dir), flags)
+}
+
+/** Throws Failure if the search for a cluster has passed over the cluster that was meant. */
+async function rejectFallback(target: Target, flags: CheckedFlags): Promise<void> {
+  // A directory in --dir is checked with the other mentions.
+  if (!isImplicit(target, flags) || flags.isDirNamed === true) return
+  const { source, profile, state, addresses } = target
+  if (addresses === variable('SAMSA_BOOTSTRAP')) return
+  const flag = profile
+    ? `--profile ${profile.name}`
+    : state
+      ? `--dir ${quoteForShell(state.dir)}`
+      : `--bootstrap ${addresses}`
+  const advice = `Nothing was changed. Start a local cluster with "samsa up", or add ${flag}.`
+  const consequence = `so this command would use ${describeTarget(target)}.`
+  if (source === 'default' && variable('SAMSA_DIR') === flags.dir)
+    throw usageFailure(`SAMSA_DIR=${flags.dir} has no cluster, ${consequence}`, advice)
+  const folder = folderOfRemovedCluster()
+  if (folder !== undefined)
+    throw usageFailure(
+      `the local cluster of ${folder} was removed, ${consequence}`,
+      `${advice}\nIf this folder no longer has local clusters, run "samsa profile use --forget-local".`,
+    )
+  // A stream's own state directory in --dir keeps the search from finding the folder's cluster.
+  const own = source === 'local' ? undefined : await readState(defaultDir())
+  if (own !== undefined && !(await isSameCluster(target, localTarget(own, own.dir), warningMs)))
+    throw usageFailure(
+      `--dir ${flags.dir} has no cluster, ${consequence}`,
+      `Nothing was changed. Name the cluster with --bootstrap or --profile.`,
+    )
 }
 
 function reportIgnoredKeys({ state, profile }: Target, { commandConfig }: CheckedFlags): void {
@@ -152,7 +185,7 @@ async function mentions(selected: Target, flags: CheckedFlags): Promise<readonly
 /** Names a cluster that no flag or variable has selected, if the user may expect another one. */
 async function announceImplicitChoice(target: Target, effect: Effect, flags: CheckedFlags): Promise<void> {
   const { source, addresses } = target
-  if (source === 'local' && flags.isDirNamed !== true && variable('SAMSA_DIR') === undefined) {
+  if (source === 'local' && isImplicit(target, flags)) {
     const name = currentProfileName()
     if (name !== undefined)
       say(`samsa: using ${describeTarget(target)}, which takes precedence over profile "${name}".`)

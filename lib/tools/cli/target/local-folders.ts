@@ -1,5 +1,5 @@
 /**
- * Remembers the folders that have had a local cluster, whose scripts must not fall through to the current profile. The
+ * Remembers the folders that have had a local cluster, whose scripts must not fall back to any other cluster. The
  * marks are next to the profiles file, because `down --wipe` and `git clean` leave nothing in the folder itself.
  */
 import { createHash } from 'node:crypto'
@@ -11,6 +11,7 @@ import { createDirectory } from '../../../platform/durable-files.ts'
 import { writeAtomically } from '../../local-cluster/cluster-state.ts'
 import { profilesPath } from '../profile/profiles-file.ts'
 import { say } from '../shared/output.ts'
+import { statePath } from '../../local-cluster/cluster-files.ts'
 
 /** Above this number of marks, the marks of deleted folders are removed. */
 const prunedAbove = 100
@@ -43,13 +44,15 @@ async function prune(marks: string): Promise<void> {
     if (!existsSync(await readFile(path, 'utf8').catch(() => ''))) await rm(path, { force: true })
 }
 
-/** Returns the marked folders among `folder` and its parents, the nearest first. */
-export function formerLocalFolders(folder = process.cwd()): readonly string[] {
-  const above = dirname(folder) === folder ? [] : formerLocalFolders(dirname(folder))
-  return existsSync(markOf(folder) ?? '') ? [folder, ...above] : above
+/** Returns the nearest marked folder among `folder` and its parents, unless a folder with a cluster comes first. */
+export function folderOfRemovedCluster(folder = process.cwd()): string | undefined {
+  if (existsSync(statePath(join(folder, '.samsa')))) return undefined
+  if (existsSync(markOf(folder) ?? '')) return folder
+  return dirname(folder) === folder ? undefined : folderOfRemovedCluster(dirname(folder))
 }
 
 /** Removes the marks that apply to the working directory. */
 export async function forgetLocalClusters(): Promise<void> {
-  for (const mark of formerLocalFolders().flatMap((folder) => markOf(folder) ?? [])) await rm(mark, { force: true })
+  for (let folder = folderOfRemovedCluster(); folder !== undefined; folder = folderOfRemovedCluster())
+    await rm(markOf(folder) ?? '', { force: true })
 }

@@ -3,7 +3,7 @@ import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts
 import { configEntry } from '../shared/config-units.ts'
 import { newClusterDir } from '../../local-cluster/cluster-files.ts'
 import { integer } from '../../common/values.ts'
-import { positiveNumber } from '../shared/parsers.ts'
+import { seconds } from '../shared/parsers.ts'
 import { advertiseOption, hostOption } from '../shared/address-flags.ts'
 
 export const declareUp = (program: CliCommand) =>
@@ -32,7 +32,7 @@ export const declareUp = (program: CliCommand) =>
     .option('--set <key=value>', 'Kafka broker config to set on every node; can be repeated', configEntry)
     .option('--topics <file>', 'create and change topics as "samsa topic apply FILE" does, when the nodes are ready')
     .option('--from <name>', 'start a copy of a cluster saved with "samsa save"')
-    .option('--timeout <seconds>', 'how long to wait until all nodes are ready', positiveNumber, 30)
+    .option('--timeout <seconds>', 'how long to wait until all nodes are ready', seconds, 30)
     .option('--wait', 'wait until all nodes are ready', true)
     .option('--no-wait', 'return immediately')
     // Accepted because Docker users type it out of habit. The nodes always run in the background.

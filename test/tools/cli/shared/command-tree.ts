@@ -19,6 +19,7 @@ export function allCommands() {
         argument.required ? (placeholders[argument.name()] ?? '1') : [],
       ),
     ],
+    options: command.options,
     has: (flag: string) => command.options.some(({ long }) => long === flag),
   }))
 }

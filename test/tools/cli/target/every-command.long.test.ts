@@ -7,6 +7,7 @@ import { startChild } from '../../../support/children.ts'
 import { checkCases } from '../../../support/combinations.ts'
 import { allCommands } from '../shared/command-tree.ts'
 import { twoClusters } from './two-clusters.ts'
+import { mkdir, writeFile } from 'node:fs/promises'
 
 const list = (text: string): string[] => text.trim().split(/,\s*/)
 
@@ -44,16 +45,21 @@ const lines = allCommands().flatMap(({ name, words, has }) =>
   })),
 )
 
-const { cwd, dir, env, output, local, remote } = await twoClusters(t)
+const { cwd, dir, env, run, output, local, remote } = await twoClusters(t)
 const finished = 42
 /** The exit codes of the handlers that check the cluster themselves. The worker exits because its port is in use. */
 const realHandlers = { status: 0, 'connect run': 1 }
 
-async function runAll(chosen: typeof lines, flags: readonly string[], stdout: 'open' | 'closed') {
+async function runAll(
+  chosen: typeof lines,
+  flags: readonly string[],
+  stdout: 'open' | 'closed',
+  { folder = '.', variables = { SAMSA_BOOTSTRAP: remote.bootstrap } } = {},
+) {
   const fixture = resolve('dist-test/tools/cli/target/probed-commands.fixture.js')
   const child = await startChild(process.execPath, [fixture, ...(stdout === 'open' ? Object.keys(realHandlers) : [])], {
-    cwd,
-    env: { ...process.env, ...env, SAMSA_BOOTSTRAP: remote.bootstrap },
+    cwd: resolve(cwd, folder),
+    env: { ...process.env, ...env, ...variables },
   })
   if (stdout === 'closed') child.process.stdout.destroy()
   const port = `--port=${local.nodes[0].port}`
@@ -125,4 +131,59 @@ t.test('with closed output, only a command that prints data stops early with exi
   await checkCases(t, await runAll(lines, [], 'closed'), ({ line, code, stderr }) =>
     assert.equal(code, succeeding.includes(line) ? 0 : failing.includes(line) ? 1 : finished, `${code}: ${stderr}`),
   )
+})
+
+t.test('after its cluster was removed, a folder destroys only in a cluster that is named', async (t) => {
+  await mkdir(resolve(cwd, 'wiped/below'), { recursive: true })
+  await mkdir(resolve(cwd, 'project/wiped'))
+  await writeFile(resolve(cwd, 'wiped/client'), 'security.protocol=PLAINTEXT')
+  for (const folder of ['wiped', 'project/wiped'])
+    for (const line of ['up --nodes 1 --port 0 --no-wait', 'down --wipe --grace 1'])
+      t.equal((await run(line, {}, folder)).code, 0)
+  await output(`profile create far -b ${remote.bootstrap}`)
+  const destructive = selecting.filter(({ line }) => expected.destroys.includes(line))
+  const withoutStreams = destructive.filter(({ line }) => !line.startsWith('stream '))
+  const onDisks = lines.filter(({ line }) => line.startsWith('chaos ') && effects[line] === 'destroys')
+  const ways = {
+    'the default address': { code: 2 },
+    'the default address, in a subfolder': { folder: 'wiped/below', code: 2 },
+    'the default address, with --command-config': { flags: ['--command-config=client'], current: 'far', code: 2 },
+    'the default address, with SAMSA_COMMAND_CONFIG': { variables: { SAMSA_COMMAND_CONFIG: 'client' }, code: 2 },
+    'the removed cluster in SAMSA_DIR': { folder: '.', variables: { SAMSA_DIR: 'wiped/.samsa' }, code: 2 },
+    'the removed cluster in --dir': { flags: ['--dir=.samsa'], code: 2 },
+    'the removed cluster in --dir, from outside': {
+      folder: '.',
+      flags: ['--dir=wiped/.samsa'],
+      chosen: withoutStreams,
+      code: 2,
+    },
+    'the current profile': { current: 'far', code: 2 },
+    "a parent's cluster": { folder: 'project/wiped', chosen: [...destructive, ...onDisks], code: 2 },
+    '--bootstrap': { flags: ['-b', remote.bootstrap] },
+    '--profile': { flags: ['--profile=far'] },
+    '--dir': { flags: ['--dir', dir], chosen: [...destructive, ...onDisks] },
+    SAMSA_BOOTSTRAP: { variables: { SAMSA_BOOTSTRAP: remote.bootstrap } },
+    SAMSA_PROFILE: { variables: { SAMSA_PROFILE: 'far' } },
+    SAMSA_DIR: { variables: { SAMSA_DIR: dir } },
+    "the folder's own cluster": { folder: 'project' },
+  }
+  for (const [way, options] of Object.entries(ways)) {
+    const {
+      folder = 'wiped',
+      flags = [],
+      variables = {},
+      current = '--none',
+      chosen = destructive,
+      code = finished,
+    } = options
+    await output(`profile use ${current}`)
+    const outcomes = Object.values(await runAll(chosen, flags, 'open', { folder, variables }))
+    t.strictSame(
+      outcomes.filter((outcome) => outcome.code !== code),
+      [],
+      way,
+    )
+  }
+  await run('profile use --forget-local', {}, 'project/wiped')
+  t.equal((await run('topic empty local', {}, 'project/wiped')).code, 0)
 })
