@@ -16,6 +16,8 @@ import { ClientError, connectReason, handshakeProblem, ResponseError } from './e
 import { authenticate, type Login } from './sasl.ts'
 import type { Channel, ClientDeps } from './deps.ts'
 import { type Address, formatAddress } from '../common/address.ts'
+import type { AdminCall } from '../common/admin-call.ts'
+import { storeFeature } from '../common/store-feature.ts'
 
 /** Client name and timeouts. */
 export interface ConnectionOptions {
@@ -41,6 +43,8 @@ export interface RequestSettings {
    * not list. Other brokers respond by closing the connection.
    */
   readonly unadvertised?: true
+  /** Identifies the attempt of a change. It is sent only to Samsa's brokers. */
+  readonly call?: AdminCall
 }
 
 interface Pending {
@@ -75,6 +79,7 @@ export class Connection {
   readonly #unsentRejects = new Set<(error: Error) => void>()
   #versions = new Map<number, VersionRange>()
   #features = new Map<string, number>()
+  #isSamsa = false
   #nextCorrelationId = 1
   #lastDataAt: Millis = 0
   /** When the last request without a response was sent. */
@@ -204,7 +209,8 @@ export class Connection {
     settings: RequestSettings = {},
   ): Promise<ResponseOf<A>> {
     const version = settings.unadvertised === true ? api.versions.max : this.versionOf(api, settings.maxVersion)
-    const frame = await this.#exchange(api, version, input, settings.timeoutMs ?? this.#options.requestTimeoutMs)
+    const { timeoutMs = this.#options.requestTimeoutMs, call } = settings
+    const frame = await this.#exchange(api, version, input, timeoutMs, this.#isSamsa ? call : undefined)
     const response = this.#decode(api, version, frame)
     const { throttleTimeMs = 0 } = response as { readonly throttleTimeMs?: Millis }
     if (throttleTimeMs > 0)
@@ -268,10 +274,16 @@ export class Connection {
     return id
   }
 
-  #exchange<A extends ApiSchema>(api: A, version: number, input: RequestInput<A>, timeoutMs: Millis): Promise<Buffer> {
+  #exchange<A extends ApiSchema>(
+    api: A,
+    version: number,
+    input: RequestInput<A>,
+    timeoutMs: Millis,
+    call?: AdminCall,
+  ): Promise<Buffer> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure)
     const correlationId = this.#takeCorrelationId()
-    const pieces = encodeRequest(api, version, correlationId, this.#options.clientId, input)
+    const pieces = encodeRequest(api, version, correlationId, this.#options.clientId, input, call)
     return new Promise((resolve, reject) => {
       const { clock } = this.#deps
       const expire = (): void => {
@@ -315,6 +327,7 @@ export class Connection {
           response.apiKeys.map((key) => [key.apiKey, { min: key.minVersion, max: key.maxVersion }]),
         )
         this.#features = new Map(response.finalizedFeatures.map((feature) => [feature.name, feature.maxVersionLevel]))
+        this.#isSamsa = response.supportedFeatures.some(({ name }) => name === storeFeature.name)
         return
       }
       if (version === 0)

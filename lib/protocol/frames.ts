@@ -17,12 +17,17 @@ import {
 } from './schema.ts'
 import { apiVersions } from './schemas/18-api-versions.ts'
 import { Writer } from './writer.ts'
+import type { AdminCall } from '../common/admin-call.ts'
 
 /**
  * Maximum number of array elements in one request. The largest frame could contain tens of millions of empty elements,
  * each of which takes a hundred times its encoded size in memory. No real client needs that many.
  */
 const maxRequestElements = 500_000
+
+/** Samsa's tagged field in a request header, with the id and the attempt of an `AdminCall`. */
+const callTag = 10_000
+const callBytes = 20
 
 /** A decoded request header, and a reader for the body. */
 export interface RequestHeader {
@@ -34,6 +39,7 @@ export interface RequestHeader {
   readonly api: ApiSchema | undefined
   /** Positioned at the first byte of the body. */
   readonly body: Reader
+  readonly call?: AdminCall | undefined
 }
 
 /**
@@ -48,8 +54,27 @@ export function readRequestHeader(frame: Buffer): RequestHeader {
   const api = apiByKey(apiKey)
   if (api === undefined) return { apiKey, apiVersion, correlationId, clientId: null, api, body }
   const clientId = body.string(false, true)
-  if (inRange(api.request.flexible, apiVersion)) body.skipTags()
-  return { apiKey, apiVersion, correlationId, clientId, api, body }
+  const call = inRange(api.request.flexible, apiVersion) ? readHeaderTags(body) : undefined
+  return { apiKey, apiVersion, correlationId, clientId, api, body, call }
+}
+
+function readHeaderTags(reader: Reader): AdminCall | undefined {
+  let call: AdminCall | undefined
+  for (let left = reader.uvarint(); left > 0; left--) {
+    const [tag, size] = [reader.uvarint(), reader.uvarint()]
+    if (tag === callTag && size === callBytes) call = { id: reader.uuid(), attempt: reader.uint32() }
+    else reader.skip(size)
+  }
+  return call
+}
+
+function writeHeaderTags(writer: Writer, call: AdminCall | undefined): void {
+  writer.uvarint(call === undefined ? 0 : 1)
+  if (call === undefined) return
+  writer.uvarint(callTag)
+  writer.uvarint(callBytes)
+  writer.uuid(call.id)
+  writer.uint32(call.attempt)
 }
 
 /** Decodes the body of a request. Ignores trailing bytes, as Kafka does. Throws DecodeError. */
@@ -64,6 +89,7 @@ export function encodeRequest<A extends ApiSchema>(
   correlationId: number,
   clientId: string | null,
   value: RequestInput<A>,
+  call?: AdminCall,
 ): Buffer[] {
   const writer = new Writer()
   writer.int32(0)
@@ -72,7 +98,7 @@ export function encodeRequest<A extends ApiSchema>(
   writer.int32(correlationId)
   if (clientId === null) writer.length(-1, false, true)
   else writer.string(clientId, false)
-  if (inRange(api.request.flexible, version)) writer.uvarint(0)
+  if (inRange(api.request.flexible, version)) writeHeaderTags(writer, call)
   codec(api.request, version).encode(writer, value)
   return writer.finishFrame()
 }

@@ -40,8 +40,10 @@ const cutOffLeader = faults(1, 'deposed-leader')
 
 /** Preconditions by bug name. A bug that is not listed can occur in any history. */
 const needs: Readonly<Record<string, readonly Need[]>> = {
+  'abandoned-change-runs': [job('administration'), faults(1, 'pause')],
   'aborted-not-listed': [transactions],
   'aborted-offsets-count': [chain],
+  'attempt-outlives-retry': [job('administration'), faults(1, 'clients-cut', 'cut-link')],
   'commit-keeps-old-time': [job('expiring offsets')],
   'compaction-past-open-transactions': [job('ledger')],
   'cut-before-markers': [job('backup cuts')],
@@ -72,6 +74,7 @@ const needs: Readonly<Record<string, readonly Need[]>> = {
   'read-outlives-listing': [replicated, smallCache],
   'reboot-not-noticed': [notFlushing, replicated, powerLoss],
   'reopened-transaction-is-newest': [job('failed markers')],
+  'revoked-password-relayed': [job('administration'), faults(1, 'cut-link')],
   'share-state-confirmed-early': [job('share group')],
   'snapshot-without-configs': [snapshots],
   'successor-with-same-epoch': [chain],
@@ -87,6 +90,9 @@ export const restoreBugs: readonly string[] = ['leader-epochs-compared-by-number
 /** The long tier runs the seeds from 1 to this number. */
 export const ordinarySeeds = 150
 
+/** Returns the plan of a seed outside the scenarios. */
+export const ordinaryPlan = (seed: number): Plan => withRareHistories(drawPlan(seeded(seed)), seed)
+
 /** A seed that detects a bug, and the failure that it reports. */
 export interface Sighting {
   readonly seed: number
@@ -101,7 +107,7 @@ export async function findBug(
   firstSeed = 1,
 ): Promise<Sighting | undefined> {
   for (const seed of new Set([firstSeed, ...range(lastSeed).map((index) => index + 1)])) {
-    const plan = withRareHistories(drawPlan(seeded(seed)), seed)
+    const plan = ordinaryPlan(seed)
     if (needs[bug]?.every((has) => has(plan)) === false) continue
     const { failure } = await simulate(seed, { bug, restores: restoreBugs.includes(bug) })
     if (failure !== undefined) return { seed, failure }

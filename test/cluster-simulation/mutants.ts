@@ -3,6 +3,7 @@ import { latentMutants } from './latent-mutants.ts'
 import type { Mutant } from './mutant.ts'
 import { streamMutants } from './stream-mutants.ts'
 import { visibleMutants } from './visible-mutants.ts'
+import { administrationMutants } from './administration/mutants.ts'
 
 /** Bugs outside the Raft and replication cores: in the store, the broker, the quorum and the client. */
 const between: readonly Mutant[] = [
@@ -161,4 +162,10 @@ const between: readonly Mutant[] = [
 ]
 
 /** All planted bugs of this simulator. */
-export const mutants: readonly Mutant[] = [...latentMutants, ...streamMutants, ...between, ...visibleMutants]
+export const mutants: readonly Mutant[] = [
+  ...latentMutants,
+  ...streamMutants,
+  ...between,
+  ...visibleMutants,
+  ...administrationMutants,
+]

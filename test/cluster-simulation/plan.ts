@@ -15,7 +15,7 @@ export const jobNames = ['offset', 'config', 'keys', 'group', 'trimmed log', 'to
 const rotatingJobs = ['permissions', 'stable offsets', 'failed markers'] as const
 
 /** The jobs that rare-plan.ts adds. */
-type RareJob = 'unclean elections' | 'expiring offsets' | 'backup cuts'
+type RareJob = 'unclean elections' | 'expiring offsets' | 'backup cuts' | 'administration'
 
 export type JobName = (typeof jobNames | typeof rotatingJobs)[number] | 'exactly once' | 'share group' | RareJob
 

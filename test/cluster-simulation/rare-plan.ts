@@ -5,6 +5,7 @@ import { drawMoments } from './moments.ts'
 import { durationMs, type Plan } from './plan.ts'
 import { drawNode, type FaultLimits, isSurvivable, type PlannedFault } from './planned-fault.ts'
 import { shapes } from './shape.ts'
+import { withAdministration } from './administration/plan.ts'
 
 /** The kinds of steps. ISR expansions are listed separately, because they race with the restart of the new member. */
 const stepKinds = ['mark', 'mark', 'mark', 'client', 'client', 'peer', 'controller', 'controller ISR expansion']
@@ -26,7 +27,7 @@ export function withRareHistories(plan: Plan, seed: number): Plan {
   ]
   // The model of the expiry assumes that the clocks agree.
   const kept = plan.faults.filter(({ kind }) => !hasExpiry || !kind.startsWith('clock'))
-  return {
+  const extended = {
     ...plan,
     faults: [...kept, ...added],
     moments: [...plan.moments, ...drawMoments(choice, added, false)].sort((a, b) => a - b),
@@ -38,6 +39,7 @@ export function withRareHistories(plan: Plan, seed: number): Plan {
     ],
     configs: { ...plan.configs, ...(hasExpiry ? { 'offsets.retention.check.interval.ms': '2000' } : {}) },
   }
+  return isOneIn(5) ? withAdministration(extended, choice, limits) : extended
 }
 
 /** Draws a fault at a step. It often follows a restart of its node, because a recovery has most of the rare steps. */

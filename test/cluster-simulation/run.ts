@@ -9,6 +9,7 @@ import { chaosClient } from '../../lib/tools/chaos/clients.ts'
 import type { ChaosDeps } from '../../lib/tools/chaos/deps.ts'
 import { ChaosRun } from '../../lib/tools/chaos/run.ts'
 import { type Seeded, seeded } from '../support/seed.ts'
+import { administration } from './administration/job.ts'
 import { random, SimulatedCluster, type SimulatedNode, type Trace } from './cluster.ts'
 import type { Scene } from './faults/scene.ts'
 import { interruptStarts, schedule } from './faults/schedule.ts'
@@ -138,6 +139,7 @@ const jobs: Readonly<Record<JobName, Job>> = {
   'unclean elections': uncleanElections,
   'expiring offsets': expiringOffsets,
   'backup cuts': backupCuts,
+  administration,
 }
 
 /** The globals that edits.ts and switches.ts use or define. */
@@ -240,7 +242,7 @@ function planOf(choice: Seeded, { wrongDisk, restores, outages, partial }: Simul
   const plan = partial === undefined && earlier === undefined ? withRareHistories(drawn, choice.seed) : drawn
   const configs = {
     ...plan.configs,
-    ...(plan.jobs.includes('permissions') && securityConfigs),
+    ...(plan.jobs.some((job) => job === 'permissions' || job === 'administration') && securityConfigs),
     ...(earlier === undefined && choice.seed % 4 === 0 && { 'samsa.blocking.writes.enable': 'false' }),
   }
   return { ...plan, configs }
@@ -259,12 +261,12 @@ function play(
 }
 
 /** Clients bootstrap from different brokers, so that they do not all depend on the first one. */
-function newClient({ brokers }: SimulatedCluster, connect = connectTcp): Cluster {
+function newClient({ brokers }: SimulatedCluster, connect = connectTcp, options = {}): Cluster {
   const first = random.below(brokers.length)
   return chaosClient(
     [...brokers.slice(first), ...brokers.slice(0, first)],
     { connect, clock: systemClock, random },
-    simulatedPace.client,
+    { ...simulatedPace.client, ...options },
   )
 }
 
@@ -275,7 +277,9 @@ function jobDeps(scene: Scene, plan: Plan, choice: Seeded, fail: (why: string) =
     partitions: plan.partitions,
     replicas: scene.replicas,
     compactedTo: (name) => internals.compactedTo(name),
-    newClient: (connect) => newClient(cluster, connect),
+    newClient: (connect, options) => newClient(cluster, connect, options),
+    nodes: cluster.nodes,
+    timesReached: (mark) => steps.counts.get(mark) ?? 0,
     bootstrapServers: cluster.brokers.map(formatAddress),
     brokerIds: cluster.brokers.map(({ id }) => id),
     imageOf: (id) => cluster.nodes[id - 1]?.running?.quorum.image,

@@ -9,10 +9,14 @@ import type { Outcome, SimulationOptions } from './run.ts'
 import { switchable } from './switches.ts'
 import { wrongDiskCases } from './wrong-disks/cases.ts'
 import { countStates, restoreLimits, restoreStates } from './rare-states.ts'
+import { ordinaryPlan } from './find-bug.ts'
+import { range } from '../support/range.ts'
 
 const usage = `Usage: npm run simulate:cluster -- [--seed N] [--seeds COUNT] [--from N] [--keep] [--upgrade FOLDER]
 
 With --marks, prints how many seeds have reached each mark in the source, and how often in total.
+
+With --job NAME, runs only the seeds that have this job.
 
 With --upgrade, nodes start on the release whose sources are in the folder.
 
@@ -42,6 +46,7 @@ const { values } = parseArgs({
     shrink: { type: 'boolean', default: false },
     only: { type: 'string' },
     luck: { type: 'string', default: '0' },
+    job: { type: 'string' },
     bug: { type: 'string' },
     upgrade: { type: 'string' },
     'wrong-disk': { type: 'string' },
@@ -63,6 +68,9 @@ if (partial !== undefined && partial !== 'faults' && partial !== 'noise')
   throw new Error('--partial is faults or noise')
 if (bug !== undefined && !mutants.some(({ name }) => name === bug))
   throw new Error(`no planted bug is called ${bug}; there are ${mutants.map(({ name }) => name).join(', ')}`)
+
+if (values.job !== undefined && !range(1000).some((seed) => ordinaryPlan(seed).jobs.includes(values.job)))
+  throw new Error(`no job is called ${values.job}`)
 
 const simulate = await loadSimulator(bug, [
   ...(bug === undefined ? [] : switchable(mutants)),
@@ -164,6 +172,7 @@ else if (values.seed !== undefined) {
     )
   }
   for (let seed = Number(values.from); done < Number(values.seeds); seed++) {
+    if (values.job !== undefined && !ordinaryPlan(seed).jobs.includes(values.job)) continue
     if (done > 0 && done % seedsPerLine === 0) printCounts()
     const outcome = await simulate(seed, common)
     done++

@@ -195,6 +195,37 @@ for (const brokerState of ['stopped', 'running']) {
   })
 }
 
+t.test('a wiped controller and an old broker both report their cluster ids, and the remedy works', async (t) => {
+  const roles = ['broker', 'broker,controller']
+  const { nodes, samsa, produce, consume } = await createNodes(t, roles, ([, voter]) => listedVoters([voter]))
+  const [broker, controller] = nodes
+  await startAll(nodes)
+  await samsa(['topic', 'create', 'orders', '--partitions', '1', '--replication-factor', '2'])
+  await produce(1, 10)
+  const { clusterId: oldId } = await broker.metadata()
+  broker.signal('SIGSTOP')
+  await controller.kill()
+  await controller.wipe()
+  await controller.start()
+  const { clusterId: newId } = await controller.metadata()
+  broker.signal('SIGCONT')
+  for (const node of nodes) {
+    await logged(node, '--metadata-from')
+    const { code, stdout } = await until(`the status at node ${node.id} has the remedy`, async () => {
+      const result = await runCommand(['status', '--json', '--bootstrap', `127.0.0.1:${node.port}`])
+      return result.stdout.includes('--metadata-from') && result
+    })
+    t.not(code, 0)
+    t.ok(stdout.includes(`node 2 belongs to cluster ${newId}, node 1 to cluster ${oldId}`))
+  }
+  await Promise.all(nodes.map((node) => node.stop()))
+  await controller.wipe()
+  const source = ['--node-id', '2', '--metadata-from', broker.dataDir]
+  await offline('quorum', 'recover', '--data', controller.dataDir, ...source, '--execute')
+  await startAll(nodes)
+  t.strictSame(await consume(), numbers(1, 10))
+})
+
 const introductionOf = (node) =>
   askIntroduction(address(node), new Connector(defaultPeerLimits, plainTransport, systemClock))
 

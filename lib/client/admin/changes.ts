@@ -28,6 +28,26 @@ export interface Attempt {
   readonly mayBeDone: boolean
 }
 
+/** The connection of one attempt. */
+export type AttemptConnection = Pick<Connection, 'address' | 'supports' | 'request'>
+
+/**
+ * Begins a call, and returns a function that begins its next attempt. Once the controller has decided an attempt, it
+ * rejects the earlier ones, which a paused broker or a slow network may deliver long after the call has returned.
+ */
+export function beginCall({ deps }: Cluster): (connection: Connection) => AttemptConnection {
+  const id = deps.random.uuid()
+  let attempts = 0
+  return (connection) => {
+    const call = { id, attempt: attempts++ }
+    return {
+      address: connection.address,
+      supports: (api, minVersion) => connection.supports(api, minVersion),
+      request: (api, input, settings) => connection.request(api, input, { ...settings, call }),
+    }
+  }
+}
+
 /** Extra time for the response after the broker's own timeout. */
 const responseGraceMs = 1000
 
@@ -43,10 +63,11 @@ export function responseTimeout({ timeoutMs }: Attempt): { readonly timeoutMs: M
 export async function retryChange<T>(
   cluster: Cluster,
   timeoutMs: Millis,
-  run: (connection: Connection, attempt: Attempt) => Promise<T>,
+  run: (connection: AttemptConnection, attempt: Attempt) => Promise<T>,
 ): Promise<T> {
   const { clock } = cluster.deps
   const deadline = clock.monotonic() + timeoutMs
+  const attemptOn = beginCall(cluster)
   let mayBeDone = false
   let controllerOnly = false
   return cluster.retry(
@@ -55,7 +76,7 @@ export async function retryChange<T>(
       const connection = await (controllerOnly ? controllerOf(cluster) : cluster.anyBroker())
       try {
         const attempt = { timeoutMs: Math.max(1, Math.round(deadline - clock.monotonic())), mayBeDone }
-        return await cluster.awaitWhileListed(connection, run(connection, attempt))
+        return await cluster.awaitWhileListed(connection, run(attemptOn(connection), attempt))
       } catch (error) {
         if (error instanceof ClientError && (error.kind === 'closed' || error.kind === 'timeout')) mayBeDone = true
         if (error instanceof ResponseError && error.error === 'REQUEST_TIMED_OUT') mayBeDone = true

@@ -198,6 +198,16 @@ export class HealthCollector {
     return response
   }
 
+  /** Like `#askAny`, but skips a node of another cluster that has taken the address of a broker. */
+  #askOwnCluster<T>(options: CollectOptions, ask: (client: Cluster) => Promise<T>): Promise<T> {
+    return this.#askAny(options, async (client) => {
+      const expected = this.#described?.clusterId
+      if (client !== this.#preferred?.client && (await describeCluster(client, 0)).clusterId !== expected)
+        throw new ClientError('connect', 'a node of another cluster responds at the address of a broker')
+      return ask(client)
+    })
+  }
+
   /** Probes a broker, and adds it to `gone` if it does not respond, so that nothing waits for its next fetch. */
   async #probe(id: NodeId, address: Address, gone: Set<NodeId>): Promise<ProbedBroker> {
     const { clusterId = null, brokers = [] } = this.#described ?? {}
@@ -216,7 +226,8 @@ export class HealthCollector {
 
   async #findQuorum(options: CollectOptions, gone: ReadonlySet<NodeId>): Promise<QuorumFindings> {
     // There are no retries, because a broker itself waits for a leader if one can be elected.
-    const describe = (): Promise<QuorumDescription> => this.#askAny(options, (client) => describeQuorum(client, 0))
+    const describe = (): Promise<QuorumDescription> =>
+      this.#askOwnCluster(options, (client) => describeQuorum(client, 0))
     try {
       const { quorum, liveNodes } = await quorumLiveness(
         describe,

@@ -43,6 +43,11 @@ export interface ScrubFacts {
   readonly unrepairedLogs: number
 }
 
+interface PeerReport {
+  /** The cluster ids of this broker and of a peer, if they differ. */
+  readonly clusterMismatch: string | null
+}
+
 /** A broker's responses about itself. Apache Kafka and earlier releases provide only some of them. */
 export interface BrokerFacts {
   /** The outcome at the client listener. `absent` means that nothing listens there, or another node does. */
@@ -53,7 +58,7 @@ export interface BrokerFacts {
   readonly isCordoned: boolean | null
   readonly verdicts: BrokerHealth | null
   readonly store: StoreEntry | null
-  readonly trend: (DiskTrend & LossReport & Pick<WarningFacts, 'absences' | 'inMaintenance'>) | null
+  readonly trend: (DiskTrend & LossReport & PeerReport & Pick<WarningFacts, 'absences' | 'inMaintenance'>) | null
   readonly faults: readonly Fault[] | null
 }
 

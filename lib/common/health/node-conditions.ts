@@ -38,7 +38,21 @@ interface NodeCondition {
   readonly find: (node: NodeFacts, facts: HealthFacts) => ProblemText | false
 }
 
+/** The remedy for nodes that have different cluster ids. */
+export const clusterMismatchAdvice =
+  'If a wiped controller has bootstrapped a new cluster, stop all nodes, move its data directory away, and recreate that directory with "samsa quorum recover --data DIR --node-id ID --metadata-from OLD_BROKER_DIR". Otherwise, correct the address of the controller.'
+
 export const nodeConditions = {
+  clusterMismatch: {
+    state: 'impaired',
+    explainsSymptoms: true,
+    find: ({ id, trend }) =>
+      typeof trend?.clusterMismatch === 'string' && {
+        summary: `Node ${id} has a peer in another cluster`,
+        message: `Node ${id} has a peer in another cluster: ${trend.clusterMismatch}. ${clusterMismatchAdvice}`,
+        command: null,
+      },
+  },
   fork: {
     state: 'impaired',
     explainsSymptoms: true,

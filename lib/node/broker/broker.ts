@@ -447,9 +447,21 @@ function transactionCoordinator(
   write: WriteMarkers,
 ): TransactionCoordinatorService {
   const find: FindPartition = (topicPartition) => replicas.get(topicPartition)
+  const firstIdAfterLoss = () => quorum.image.firstIdAfterLoss
   return new TransactionCoordinatorService(
     transactions,
-    { nodeId, logs, clock: runningClock, turns, logger, find, nextProducerId, writeMarkers: write, askNode },
+    {
+      nodeId,
+      logs,
+      clock: runningClock,
+      turns,
+      logger,
+      find,
+      nextProducerId,
+      firstIdAfterLoss,
+      writeMarkers: write,
+      askNode,
+    },
     quorum.image,
   )
 }

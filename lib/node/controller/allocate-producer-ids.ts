@@ -1,12 +1,9 @@
 /** AllocateProducerIds: allocates blocks of producer ids to brokers. */
-import type { MetadataImage } from '../metadata/image.ts'
+import { type MetadataImage, producerIdBlock } from '../metadata/image.ts'
 import { registeredBroker } from './brokers.ts'
 import type { Decision, DecisionInputs } from './decision.ts'
 import type { ControllerResponses, DecidedRequest } from './requests.ts'
 import { generationOf, generationSize } from '../../common/generations.ts'
-
-/** Size of a block, as in Kafka. */
-const producerIdBlock = 1000
 
 /**
  * The start of 2020, for the time-based lower bound on producer ids. A quorum that is restored from a backup forgets

@@ -6,6 +6,7 @@ import type { SecurityRecord } from '../metadata/security-records.ts'
 import { type Decision, itemError, maxAtomicRecords } from './decision.ts'
 import type { SecurityRequest, SecurityResponses } from './security-requests.ts'
 import { forEachStep, mapSteps, type Steps } from '../../common/steps.ts'
+import { markReached } from '../../common/mark.ts'
 
 type Request<K extends SecurityRequest['kind']> = Extract<SecurityRequest, { kind: K }>
 
@@ -41,6 +42,7 @@ export function alterCredentials(
   { security }: MetadataImage,
   { deletions, upsertions }: Request<'alterCredentials'>,
 ): Decision<SecurityResponses['alterCredentials']> {
+  markReached('the controller changes credentials')
   const isKnown = ({ user, mechanism }: (typeof deletions)[number]): boolean =>
     security.credentials.has(credentialKey(user, mechanism))
   const missing = itemError('RESOURCE_NOT_FOUND', 'Attempt to delete a user credential that does not exist')

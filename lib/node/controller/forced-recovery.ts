@@ -28,7 +28,7 @@ export function nextGenerationStart(counters: readonly number[]): number {
  * `nextGenerationStart`.
  */
 export function recoveredImage(image: MetadataImage, voter: MetadataVoter, start: number): MetadataImage {
-  const records: MetadataRecord[] = [...snapshotRecords(image)].map((record) => {
+  const records: MetadataRecord[] = [...snapshotRecords({ ...image, firstIdAfterLoss: undefined })].map((record) => {
     switch (record.type) {
       case 'registerBroker':
         return { ...record, fenced: true, isDiskFull: false, isShuttingDown: false }

@@ -24,12 +24,15 @@ export interface Testimony {
    * not send it.
    */
   readonly replacedEndOffset?: Offset | undefined
+  /** The end of the last deletion of a topic that had a replica on the asking broker. */
+  readonly deletedEndOffset?: Offset | undefined
 }
 
 /** The facts that a broker observes locally. */
 export interface Surroundings {
   /** See `MetadataProgress.received`. */
   readonly received: Offset
+  readonly applied: Offset
   /** The connected brokers. A dead process disconnects immediately, and a silent one after a timeout. */
   readonly peers: readonly NodeId[]
   /** False if too few voters are connected to elect a controller. */
@@ -50,7 +53,7 @@ export class Evidence {
   readonly #times: LeaseTimes
   readonly #lease: Pick<Lease, 'endsAt' | 'overdueAt'>
   readonly #witnesses = new Map<NodeId | 'controller', Witness>()
-  #surroundings: Surroundings = { received: 0, peers: [], mayHaveQuorum: true, disk: 'good' }
+  #surroundings: Surroundings = { received: 0, applied: 0, peers: [], mayHaveQuorum: true, disk: 'good' }
   /** The last time at which a node responded, or at which there was no peer to ask. */
   #heardAt: Millis = Infinity
   /** The first observation of an overdue heartbeat, or Infinity. */
@@ -59,6 +62,10 @@ export class Evidence {
   #expiredSince: Millis = Infinity
   /** The oldest report of metadata that a peer with a lease has, and this broker has not received. */
   #missing: { readonly endOffset: Offset; since: Millis } | undefined
+  /** The highest `deletedEndOffset` of any peer. */
+  #deletedEnd: Offset = 0
+  /** The send time of the latest ping that has a response. */
+  #testifiedAt: Millis = -Infinity
 
   constructor(times: LeaseTimes, lease: Pick<Lease, 'endsAt' | 'overdueAt'>) {
     this.#times = times
@@ -97,7 +104,10 @@ export class Evidence {
   }
 
   /** Records the response to a ping that was sent at `sentAt`. */
-  peerResponded(id: NodeId, sentAt: Millis, { leasedEndOffset, replacedEndOffset }: Testimony, now: Millis): void {
+  peerResponded(id: NodeId, sentAt: Millis, testimony: Testimony, now: Millis): void {
+    const { leasedEndOffset, replacedEndOffset, deletedEndOffset = 0 } = testimony
+    this.#deletedEnd = Math.max(this.#deletedEnd, deletedEndOffset)
+    this.#testifiedAt = Math.max(this.#testifiedAt, sentAt)
     const isPrompt = now - sentAt <= this.#times.promptMs
     const hasLease = leasedEndOffset !== undefined
     if (hasLease && leasedEndOffset > this.#surroundings.received)
@@ -125,6 +135,17 @@ export class Evidence {
     })
   }
 
+  /**
+   * Returns the time until which a leader without followers may serve. No election can replace it, but its topic can be
+   * deleted, so it needs the word of a peer. If no peer responds in time, availability takes precedence.
+   */
+  soleLeadersUntil(now: Millis): Millis {
+    if (now < this.#lease.endsAt) return this.#lease.endsAt
+    if (this.#deletedEnd > this.#surroundings.applied) return -Infinity
+    const isAsking = !this.hasWaited(now) || this.authority(now) === 'doubtful'
+    return isAsking ? this.#testifiedAt + this.#times.evidenceMs : Infinity
+  }
+
   authority(now: Millis): Authority {
     if (now < this.#lease.endsAt) return 'leased'
     const { received, peers, mayHaveQuorum, disk } = this.#surroundings
@@ -135,9 +156,11 @@ export class Evidence {
     if (hasWaited && peers.length > 0 && now - this.#heardAt >= silenceMs) return 'cutOff'
     // A relay cannot help a connection on which an earlier request waits for the disk.
     if (mayHaveController && peers.length > 0 && disk !== 'good') return 'cutOff'
-    const isBehind = mayHaveController && now - (this.#missing?.since ?? now) >= catchUpMs
+    const isReplaced = witnesses.some(({ replacedEnd }) => replacedEnd > received)
+    // A short pause of the controller also withholds metadata, so only a lost leadership justifies the short limit.
+    const isBehind = mayHaveController && now - (this.#missing?.since ?? now) >= (isReplaced ? catchUpMs : silenceMs)
     if (hasWaited && isBehind && this.relay(now) === undefined) return 'cutOff'
-    if (witnesses.some(({ replacedEnd }) => replacedEnd > received)) return 'unconfirmed'
+    if (isReplaced) return 'unconfirmed'
     const mayRenew = disk !== 'unwritable' && (mayHaveQuorum || !hasWaited)
     if (mayRenew && now - this.#expiredSince < doubtMs) return 'doubtful'
     const isUninformed = mayHaveQuorum && witnesses.length === 0 && peers.length > 0

@@ -26,6 +26,8 @@ export class Lease {
   endsAt: Millis = Infinity
   /** Invariant: the broker has applied every loss of a leadership that its controller had decided by this time. */
   confirmedAt: Millis = -Infinity
+  /** The last time at which an expired lease was renewed. */
+  regainedAt: Millis = -Infinity
   /** Whether this node's own controller has sent the confirmation. */
   isSelfConfirmed = false
   readonly #times: LeaseTimes
@@ -84,7 +86,9 @@ export class Lease {
     const index = timely.findLastIndex((renewal) => renewal.applied <= applied && renewal.received <= received)
     this.#waiting = timely.slice(index + 1)
     const latest = timely[index]
-    if (latest !== undefined) this.#renew(latest.sentAt)
+    if (latest === undefined) return
+    if (now >= this.endsAt) this.regainedAt = now
+    this.#renew(latest.sentAt)
   }
 
   #renew(sentAt: Millis): void {

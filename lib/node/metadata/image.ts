@@ -6,6 +6,7 @@ import type { BrokerEpoch, Epoch, NodeId, Offset, ProducerId, TopicId, LeaderEpo
 import type { ConfigResourceType, MetadataVoter, PartitionRecord, RegisterBrokerRecord } from './records.ts'
 import { emptySecurity, type SecurityImage } from './security-image.ts'
 import type { SuccessorCounts } from './successors.ts'
+import type { RetriedCalls } from './retried-calls.ts'
 
 /**
  * A registered broker. If its disk is full or it is shutting down, it leads only if no other replica can, and joins no
@@ -47,11 +48,20 @@ export interface MetadataImage {
   /** The configs of each resource, keyed by `configKey`. Resources without configs are absent. */
   readonly configs: ReadonlyMap<string, ReadonlyMap<string, string>>
   readonly nextProducerId: ProducerId
+  /**
+   * The first producer id that was allocated after the last possible loss in the transaction log, if there is one yet.
+   * `nextProducerId` at the time of the loss would not do, because a restored quorum has forgotten allocations.
+   */
+  readonly firstIdAfterLoss: ProducerId | undefined
   readonly features: ReadonlyMap<string, number>
   /** The latest committed voter set. Before the first one is committed, it is empty and has offset -1. */
   readonly voters: VotersImage
   readonly security: SecurityImage
+  readonly retriedCalls: RetriedCalls
 }
+
+/** Size of a block of producer ids, as in Kafka. */
+export const producerIdBlock = 1000
 
 /** Key of a resource in `MetadataImage.configs`. */
 export function configKey(resourceType: ConfigResourceType, resourceName: string): string {
@@ -68,9 +78,11 @@ export const emptyImage: MetadataImage = {
   successors: new Map(),
   configs: new Map(),
   nextProducerId: 0,
+  firstIdAfterLoss: undefined,
   features: new Map(),
   voters: { offset: -1, voters: [] },
   security: emptySecurity,
+  retriedCalls: new Map(),
 }
 
 /** The keys of everything that changed. The image has the new state for each key, unless it was deleted. */

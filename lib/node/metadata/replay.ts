@@ -3,7 +3,7 @@
  * controller, changes its metadata.
  */
 import { assert, unreachable } from '../../common/assert.ts'
-import type { BrokerEpoch, Epoch, NodeId, Offset, ProducerId, TopicId } from '../../common/ids.ts'
+import type { BrokerEpoch, Epoch, NodeId, Offset, ProducerId, TopicId, Uuid } from '../../common/ids.ts'
 import {
   type BrokerImage,
   configKey,
@@ -11,6 +11,7 @@ import {
   type MetadataDelta,
   type MetadataImage,
   type PartitionImage,
+  producerIdBlock,
   type TopicImage,
   type VotersImage,
 } from './image.ts'
@@ -20,6 +21,7 @@ import { SecurityDraft } from './security-image.ts'
 import { SuccessorsDraft } from './successors.ts'
 import { complete, forEachStep, type Steps } from '../../common/steps.ts'
 import { isLossyElection, type LossMark, lossMarkOf } from './record-loss.ts'
+import { addRetry, retryOf } from './retried-calls.ts'
 
 /** The new image, and what has changed in it. */
 export interface ReplayResult {
@@ -86,8 +88,10 @@ class Draft {
   readonly #configs: MapDraft<string, ReadonlyMap<string, string>>
   #features: Map<string, number> | undefined
   #nextProducerId: ProducerId
+  #firstIdAfterLoss: ProducerId | undefined
   #voters: VotersImage
   #security: SecurityDraft | undefined
+  #retriedCalls: Map<Uuid, number> | undefined
   /** The partitions of changed topics. */
   readonly #partitions = new Map<TopicId, PartitionImage[]>()
   /** The configs of changed resources. */
@@ -107,6 +111,7 @@ class Draft {
     this.#successors = new SuccessorsDraft(base.successors)
     this.#configs = new MapDraft(base.configs)
     this.#nextProducerId = base.nextProducerId
+    this.#firstIdAfterLoss = base.firstIdAfterLoss
     this.#voters = base.voters
   }
 
@@ -143,6 +148,8 @@ class Draft {
       case 'partitionChange':
         return this.#changePartition(record)
       case 'config': {
+        const retry = retryOf(record)
+        if (retry !== undefined) return addRetry((this.#retriedCalls ??= new Map(this.#base.retriedCalls)), retry)
         const mark = lossMarkOf(record)
         return mark === undefined ? this.#setConfig(record) : this.#markLoss(mark)
       }
@@ -152,6 +159,7 @@ class Draft {
           `the next producer id decreases to ${record.nextProducerId}`,
         )
         this.#nextProducerId = record.nextProducerId
+        if (record.brokerId >= 0) this.#firstIdAfterLoss ??= record.nextProducerId - producerIdBlock
         return
       case 'featureLevel':
         this.#features ??= new Map(this.#base.features)
@@ -190,9 +198,11 @@ class Draft {
       successors: this.#successors.finish(),
       configs: this.#configs.finish(),
       nextProducerId: this.#nextProducerId,
+      firstIdAfterLoss: this.#firstIdAfterLoss,
       features: this.#features ?? base.features,
       voters: this.#voters,
       security: this.#security?.finish() ?? base.security,
+      retriedCalls: this.#retriedCalls ?? base.retriedCalls,
     }
     const delta = {
       brokers: this.#changedBrokers,
@@ -279,6 +289,8 @@ class Draft {
     const before = partitions[record.partition]
     assert(before !== undefined, `topic ${record.topicId} has no partition ${record.partition}`)
     partitions[record.partition] = applyPartitionChange(before, record)
+    if (isLossyElection(record) && this.#topic(record.topicId).name === '__transaction_state')
+      this.#firstIdAfterLoss = undefined
     if (record.replicas === undefined) return
     this.#successors.remove(before.replicas)
     this.#successors.add(record.replicas)

@@ -1,16 +1,20 @@
 /** Converts an image to the records of a snapshot, and validates images. */
 import type { NodeId } from '../../common/ids.ts'
-import { emptyImage, type MetadataImage, type PartitionImage } from './image.ts'
+import { emptyImage, type MetadataImage, type PartitionImage, producerIdBlock } from './image.ts'
 import type { ConfigResourceType, MetadataRecord } from './records.ts'
 import { lossMarkRecord } from './record-loss.ts'
 import { securityRecords } from './security-image.ts'
 import type { Steps } from '../../common/steps.ts'
+import { retryRecord } from './retried-calls.ts'
 
 /** Yields the records that recreate `image`, except for its end offset and epoch. */
 export function* snapshotRecords(image: MetadataImage): Generator<MetadataRecord> {
   const { offset, voters } = image.voters
   if (offset !== emptyImage.voters.offset) yield { type: 'voters', voters, offset }
   for (const [name, level] of image.features) yield { type: 'featureLevel', name, level }
+  // Repeating an allocation restores `firstIdAfterLoss` with a record that all releases know.
+  if (image.firstIdAfterLoss !== undefined)
+    yield { type: 'producerIds', brokerId: 0, nextProducerId: image.firstIdAfterLoss + producerIdBlock }
   if (image.nextProducerId > 0) yield { type: 'producerIds', brokerId: -1, nextProducerId: image.nextProducerId }
   for (const broker of image.brokers.values()) yield { type: 'registerBroker', ...broker }
   for (const { topicId, name, partitions } of image.topicsById.values()) {
@@ -28,6 +32,7 @@ export function* snapshotRecords(image: MetadataImage): Generator<MetadataRecord
       yield { type: 'config', resourceType, resourceName: key.slice(slash + 1), name, value }
   }
   yield* securityRecords(image.security)
+  for (const [id, attempt] of image.retriedCalls) yield retryRecord({ id, attempt })
 }
 
 /** Validates an image and returns its inconsistencies. The result is empty if the image is valid. */

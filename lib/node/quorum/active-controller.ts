@@ -26,7 +26,7 @@ import type { PeerIdentity } from '../rpc/types.ts'
 import { ChangeQuotas } from '../quotas/change-quotas.ts'
 import { SessionMonitor } from './session-monitor.ts'
 import { SlowLeaders } from './slow-leaders.ts'
-import type { RequestOutcome } from './controller-codec.ts'
+import type { AddressedChange, RequestOutcome } from './controller-codec.ts'
 import { LogComparisons } from './log-comparisons.ts'
 import { Grants } from '../lease/grants.ts'
 import { NodeVersions } from './node-versions.ts'
@@ -37,6 +37,7 @@ import { complete, type Steps } from '../../common/steps.ts'
 import { SerialJobs } from '../../io/serial-jobs.ts'
 import type { Turns } from '../../io/turns.ts'
 import { concernsRegistration, faultyBrokerOf, isFromClient, isQuorumRequest } from './request-kinds.ts'
+import type { DecisionInputs } from '../controller/decision.ts'
 
 /** Options that are fixed at startup. */
 export interface ControllerOptions {
@@ -126,12 +127,16 @@ export class ActiveController {
   }
 
   /** Handles a request. Rejects only on an internal bug. */
-  async request<R extends ControllerRequest>(request: R, timeoutMs: Millis): Promise<RequestOutcome<R['kind']>> {
+  async request<R extends ControllerRequest>(
+    request: R,
+    timeoutMs: Millis,
+    change?: AddressedChange,
+  ): Promise<RequestOutcome<R['kind']>> {
     if (request.kind === 'electLeaders' && request.election === 'unclean' && (await this.#activate()) !== undefined)
       await this.#comparisons.awaitReports()
     const outcome = isQuorumRequest(request)
       ? await this.#requestFromQuorum(request, timeoutMs)
-      : await this.#decide(request)
+      : await this.#decide(request, change)
     // TypeScript cannot correlate the kind of the request with the type of the outcome.
     return outcome as RequestOutcome<R['kind']>
   }
@@ -166,11 +171,11 @@ export class ActiveController {
     return (await this.#activate()) === undefined ? notActive : this.#quorumRequests.request(request, timeoutMs)
   }
 
-  async #decide(request: DecidedRequest): Promise<RequestOutcome> {
+  async #decide(request: DecidedRequest, change?: AddressedChange): Promise<RequestOutcome> {
     let decided: Decided | undefined
     while (decided === undefined) {
       if (this.#currentState() === undefined && (await this.#activate()) === undefined) return notActive
-      decided = await this.#decideInOrder(request)
+      decided = await this.#decideInOrder(request, change)
     }
     const { outcome, records, epoch } = decided
     if (outcome.kind === 'notActive' || outcome.kind === 'unknown') return outcome
@@ -185,8 +190,11 @@ export class ActiveController {
     return outcome
   }
 
-  #decideInOrder(request: DecidedRequest): Decided | undefined | Promise<Decided | undefined> {
-    const steps = this.#decision(request)
+  #decideInOrder(
+    request: DecidedRequest,
+    change?: AddressedChange,
+  ): Decided | undefined | Promise<Decided | undefined> {
+    const steps = this.#decision(request, change)
     if (request.kind === 'brokerHeartbeat' && this.#isRoutine(request)) return complete(steps)
     const kind = `the controller's ${request.kind}`
     if (isFromClient(request)) return this.#decisions.run(kind, steps, 'normal')
@@ -207,12 +215,14 @@ export class ActiveController {
   }
 
   /** Decides a request and appends the entries. Returns undefined if the state is stale, or becomes stale meanwhile. */
-  *#decision(request: DecidedRequest): Steps<Decided | undefined> {
+  *#decision(request: DecidedRequest, change?: AddressedChange): Steps<Decided | undefined> {
     const state = this.#currentState()
     if (state === undefined) return undefined
     const { epoch } = state
+    // A copy from an earlier epoch may belong to a change that another controller has decided since.
+    if (change !== undefined && change.epoch !== epoch) return { outcome: { ...notActive, epoch }, records: [], epoch }
     try {
-      const prepared = yield* this.#prepare(state, request)
+      const prepared = yield* this.#prepare(state, request, change)
       return this.#currentState() === state ? this.#append(state, request, prepared) : undefined
     } catch (error) {
       if (!(error instanceof ApiError)) throw error
@@ -221,11 +231,15 @@ export class ActiveController {
   }
 
   /** Computes the entries and the response for a request. Throws ApiError. */
-  #prepare(state: UncommittedState, request: DecidedRequest): Steps<PreparedDecision<DecidedRequest>> {
+  #prepare(
+    state: UncommittedState,
+    request: DecidedRequest,
+    change?: AddressedChange,
+  ): Steps<PreparedDecision<DecidedRequest>> {
     if (request.kind === 'registerBroker' || (request.kind === 'brokerHeartbeat' && !request.wantShutDown))
       this.#versions.admit(request.brokerId, state.image)
     this.#comparisons.receive(state.image, request)
-    return state.decide(request, {
+    const inputs: DecisionInputs = {
       config: this.#options.config,
       random: this.#deps.random,
       session: (broker) => this.#sessions.state(broker),
@@ -233,7 +247,8 @@ export class ActiveController {
       verdictsOf: this.#slowLeaders.verdictsOf(state.image),
       demoted: this.#slowLeaders.demoted,
       now: this.#deps.clock.now(),
-    })
+    }
+    return state.decide(request, inputs, change)
   }
 
   /** Appends the entries of a decision. Throws ApiError. */

@@ -1,24 +1,30 @@
 /** Encodes and decodes requests to the active controller, and their outcomes. */
 import { assert } from '../../common/assert.ts'
 import { ApiError, type ErrorName } from '../../common/errors.ts'
-import type { Millis, Offset } from '../../common/ids.ts'
-import { message, oneOf, optional, type Type, uint32, uint64 } from '../../common/message.ts'
+import type { Epoch, Millis, Offset } from '../../common/ids.ts'
+import { message, oneOf, optional, text, type Type, uint32, uint64 } from '../../common/message.ts'
 import { itemErrorType } from '../controller/item-error.ts'
 import { controllerApis, type ControllerRequest, type ControllerResponses } from '../controller/requests.ts'
 import { MalformedMessageError, messageCodec } from '../rpc/message-codec.ts'
 import type { History } from './fork-proof.ts'
 import { lineageEpochs } from './raft-codec.ts'
 import type { Steps } from '../../common/steps.ts'
+import type { ClientChange } from '../controller/client-changes.ts'
 
 type Kind = ControllerRequest['kind']
+
+/** A client's change, which only the controller of `epoch` may decide. */
+export interface AddressedChange extends ClientChange {
+  readonly epoch: Epoch
+}
 
 /** The outcome of a request at the node that received it. */
 export type RequestOutcome<K extends Kind = Kind> =
   | { readonly kind: 'answered'; readonly response: ControllerResponses[K]; readonly endOffset: Offset }
   /** The whole request was rejected, based on the metadata below `endOffset`. */
   | { readonly kind: 'refused'; readonly error: ApiError; readonly endOffset: Offset }
-  /** The node is not the active controller, and has ignored the request. */
-  | { readonly kind: 'notActive' }
+  /** The node is not the addressed controller, and has ignored the request. It may be active in another `epoch`. */
+  | { readonly kind: 'notActive'; readonly epoch?: Epoch }
   /** The node has lost leadership: the change may or may not be committed. */
   | { readonly kind: 'unknown' }
 
@@ -44,6 +50,11 @@ export const requestCodec = messageCodec(
     number: [2, optional(uint64)],
     /** The latest epochs and the committed end of the sender's metadata log. Earlier releases omit this field. */
     history: [3, optional(message({ epochs: [1, lineageEpochs], committedEnd: [2, uint64] }))],
+    /** Set for the change of a client. Earlier releases omit this field. */
+    change: [
+      4,
+      optional(message({ epoch: [1, uint32], call: [2, optional(message({ id: [1, text], attempt: [2, uint32] }))] })),
+    ],
     /** The request, or undefined if its kind was added by a later release. */
     request: optional(oneOf('kind', bodies) as Type<ControllerRequest>),
   }),
@@ -55,8 +66,10 @@ export function encodeRequest(
   timeoutMs: Millis,
   number?: number,
   history?: History,
+  addressed?: AddressedChange,
 ): Uint8Array {
-  return requestCodec.encode({ timeoutMs: Math.ceil(timeoutMs), number, history, request })
+  const change = addressed && { epoch: addressed.epoch, call: addressed.call }
+  return requestCodec.encode({ timeoutMs: Math.ceil(timeoutMs), number, history, change, request })
 }
 
 /** Decodes a request; undefined if this release does not know its kind. Throws MalformedMessageError. */
@@ -65,6 +78,7 @@ export function decodeRequest(bytes: Uint8Array): {
   readonly timeoutMs: Millis
   readonly number: number | undefined
   readonly history: History | undefined
+  readonly change: AddressedChange | undefined
 } {
   return requestCodec.decode(bytes)
 }
@@ -76,7 +90,7 @@ const otherOutcome = {
   /** The sender replays the metadata log up to this offset before it responds to its own client. */
   endOffset: [1, uint64],
   refused: [2, optional(itemErrorType)],
-  notActive: [3, optional(nothing)],
+  notActive: [3, optional(message({ epoch: [1, uint32] }))],
   unknown: [4, optional(nothing)],
 } as const
 const otherOutcomeCodec = messageCodec(message(otherOutcome))
@@ -105,7 +119,7 @@ export function encodeOutcome(kind: Kind | undefined, outcome: RequestOutcome): 
       return otherOutcomeCodec.encode({ ...none, endOffset: outcome.endOffset, refused: { error, message: why } })
     }
     case 'notActive':
-      return otherOutcomeCodec.encode({ ...none, notActive: {} })
+      return otherOutcomeCodec.encode({ ...none, notActive: { epoch: outcome.epoch ?? 0 } })
     case 'unknown':
       return otherOutcomeCodec.encode({ ...none, unknown: {} })
   }
@@ -126,7 +140,7 @@ export function decodeOutcome<K extends Kind>(kind: K, bytes: Uint8Array): Reque
   // TypeScript cannot correlate a request kind with the type that its codec decodes.
   if (response !== undefined) return { kind: 'answered', response: response as ControllerResponses[K], endOffset }
   if (why !== undefined) return { kind: 'refused', error: new ApiError(why.error, why.message), endOffset }
-  if (notActive !== undefined) return { kind: 'notActive' }
+  if (notActive !== undefined) return { kind: 'notActive', ...(notActive.epoch > 0 && notActive) }
   if (unknown !== undefined) return { kind: 'unknown' }
   throw new MalformedMessageError(`not a response to ${kind}`)
 }

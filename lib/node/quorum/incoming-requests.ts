@@ -7,9 +7,10 @@ import type { ActiveController } from './active-controller.ts'
 import { isAllowed } from './allowed-requests.ts'
 import { decodeRequest, encodeOutcome, encodeOutcomeInSteps, refused, type RequestOutcome } from './controller-codec.ts'
 import { lacksCommitted } from './fork-proof.ts'
-import { RepeatedRequests } from './repeated-requests.ts'
+import type { RepeatedRequests } from './repeated-requests.ts'
 import type { MetadataReplica } from './replica-types.ts'
 import type { Turns } from '../../io/turns.ts'
+import type { Logger } from '../../common/deps.ts'
 
 /**
  * A node with a new directory may replace the voter with the same id only after that voter has not fetched for this
@@ -21,20 +22,22 @@ interface IncomingDeps {
   readonly replica: MetadataReplica
   readonly controller: ActiveController
   readonly turns: Turns
+  readonly logger: Logger
 }
 
 /** The handler of the `controller` service. */
 export class IncomingRequests {
   readonly #deps: IncomingDeps
-  readonly #repeated = new RepeatedRequests()
+  readonly #repeated: RepeatedRequests
 
-  constructor(deps: IncomingDeps) {
+  constructor(deps: IncomingDeps, repeated: RepeatedRequests) {
+    this.#repeated = repeated
     this.#deps = deps
   }
 
   /** Handles a request from another node, which believes that this node is the active controller. */
   async handle(from: PeerIdentity, { header }: Payload): Promise<Payload> {
-    const { request, timeoutMs, number, history } = decodeRequest(header)
+    const { request, timeoutMs, number, history, change } = decodeRequest(header)
     // A controller that lacks the sender's committed entries has been replaced, or its log has forked from the
     // sender's.
     if (history !== undefined && lacksCommitted(this.#deps.replica.lineage.stored, history))
@@ -43,7 +46,7 @@ export class IncomingRequests {
       request === undefined
         ? unknownKind
         : (this.#rejection(from, request) ??
-          (await this.#repeated.once(from, number, () => this.#deps.controller.request(request, timeoutMs))))
+          (await this.#repeated.once(from, number, () => this.#deps.controller.request(request, timeoutMs, change))))
     if (request?.kind !== 'deleteAcls') return { header: encodeOutcome(request?.kind, outcome), attachments: [] }
     // This response repeats each deleted ACL for every filter that matches it, so it can be very large.
     const steps = encodeOutcomeInSteps(request.kind, outcome)
@@ -58,14 +61,19 @@ export class IncomingRequests {
       return undefined
     // The requesting node has lost its data directory and wants to remove the voter entry of that directory. Allow this
     // only if the old voter has stopped fetching.
-    const { replica } = this.#deps
+    const { replica, logger } = this.#deps
     const voter = replica.status().replicas.find(({ key }) => sameReplica(key, request))
-    return voter === undefined || replica.silentMs(voter) >= deadVoterMs
-      ? undefined
-      : refused(
-          'DUPLICATE_VOTER',
-          `node ${request.id} is running and is a voter with directory id ${request.directoryId}: two nodes must not have the same node.id`,
-        )
+    if (voter === undefined) return undefined
+    const silentMs = replica.silentMs(voter)
+    if (silentMs >= deadVoterMs) {
+      const fields = { voterId: request.id, directoryId: request.directoryId, silentMs }
+      logger.warn(fields, 'replacing a silent voter with a new data directory of the same node id')
+      return undefined
+    }
+    return refused(
+      'DUPLICATE_VOTER',
+      `node ${request.id} is running and is a voter with directory id ${request.directoryId}: two nodes must not have the same node.id`,
+    )
   }
 }
 

@@ -1,7 +1,7 @@
 /**
  * Assembles the metadata quorum of a node from its log replica, its controller, and its client for controller requests.
  */
-import type { Millis } from '../../common/ids.ts'
+import type { Millis, Uuid } from '../../common/ids.ts'
 import { parseVoters } from '../../config/quorum-addresses.ts'
 import { type BrokerConfig, explicit } from '../../config/resolve.ts'
 import type { Introduction } from '../rpc/introduction.ts'
@@ -18,6 +18,7 @@ export interface OpenOptions extends Pick<
   ReplicaOptions,
   'self' | 'clusterId' | 'epochId' | 'initialVoters' | 'bootstrap' | 'times'
 > {
+  readonly incarnationId: Uuid
   /** Whether the node may vote, which requires "controller" in process.roles. */
   readonly isController: boolean
   readonly config: BrokerConfig
@@ -60,7 +61,7 @@ export async function openQuorum(options: OpenOptions, deps: OpenDeps): Promise<
   const controller = new ActiveController({ nodeId: self.id, config }, { ...deps, replica, checkVoter })
   const requestTimeoutMs: Millis = config['controller.quorum.request.timeout.ms']
   const quorum = new ClusterQuorum(
-    { nodeId: self.id, requestTimeoutMs },
+    { nodeId: self.id, incarnationId: options.incarnationId, requestTimeoutMs },
     { replica, controller, peers, clock, turns: deps.turns, random, logger },
   )
   if (!isController) return quorum

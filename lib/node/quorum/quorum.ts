@@ -4,7 +4,7 @@
  */
 import { backoffMs } from '../../common/backoff.ts'
 import { ApiError } from '../../common/errors.ts'
-import type { Epoch, Millis, NodeId, Offset } from '../../common/ids.ts'
+import type { Epoch, Millis, NodeId, Offset, Uuid } from '../../common/ids.ts'
 import type { Clock, Logger, Random } from '../../common/deps.ts'
 import type { ControllerRequest, ControllerResponse, QuorumView } from '../controller/requests.ts'
 import type { MetadataImage } from '../metadata/image.ts'
@@ -18,14 +18,18 @@ import type { MetadataReplica } from './replica-types.ts'
 import { type Detour, Detours } from './detours.ts'
 import { IncomingRequests } from './incoming-requests.ts'
 import { mayHaveActed, outcomeOfRetry, requestForRetry, requestWithRetries } from './retried-requests.ts'
-import type { Decided, HistoryEntry, LocalQuorumStatus, MetadataListener, Quorum } from './types.ts'
+import type { ChangeOrigin, Decided, HistoryEntry, LocalQuorumStatus, MetadataListener, Quorum } from './types.ts'
 import { isForwardedChange, isFromClient } from './request-kinds.ts'
 import { complete } from '../../common/steps.ts'
 import type { Turns } from '../../io/turns.ts'
+import { markReached } from '../../common/mark.ts'
+import { RepeatedRequests } from './repeated-requests.ts'
+import { addressOf, type PendingRequest } from './pending-request.ts'
 
 /** Options that are fixed at startup. */
 export interface QuorumOptions {
   readonly nodeId: NodeId
+  readonly incarnationId: Uuid
   /** Default timeout of requests. */
   readonly requestTimeoutMs: Millis
 }
@@ -57,7 +61,7 @@ export interface NodeQuorum extends Quorum {
   /** Resolves when all listeners have applied the metadata below `endOffset`, after `limitMs`, or on closing. */
   whenApplied(endOffset: Offset, limitMs?: Millis): Promise<void>
   /** Like `request`, but also returns the offset. A node with a stalled disk or a cut link may not have replayed it. */
-  decide<R extends ControllerRequest>(request: R, timeoutMs?: Millis): Promise<Decided<R>>
+  decide<R extends ControllerRequest>(request: R, timeoutMs?: Millis, origin?: ChangeOrigin): Promise<Decided<R>>
   /** See `MetadataReplica.markUnverified`. */
   markUnverified(): void
   /** Called when role, epoch, leader or voters have changed. */
@@ -88,23 +92,6 @@ const withMargin = (left: Millis): Millis => left - Math.min(left / 10, maxMargi
 /** The outcome of one attempt. */
 type AttemptOutcome<R extends ControllerRequest> = RequestOutcome<R['kind']> | { readonly kind: 'notSent' }
 
-/** A request that has no response yet. */
-interface PendingRequest<R extends ControllerRequest> {
-  request: R
-  /** The earlier attempts whose outcome is unknown. */
-  readonly earlier: R[]
-  /** The request number, which is the same in all attempts. Undefined if a duplicate is harmless. */
-  readonly number: number | undefined
-  readonly deadline: Millis
-  readonly before: MetadataImage
-  /** True if an earlier attempt may have taken effect. */
-  mayHaveApplied: boolean
-  /** The reason why the last attempt failed. */
-  why: string | undefined
-  /** True once a detour has the outcome. Another attempt could then undo later changes. */
-  isFinished: boolean
-}
-
 /** The quorum of one node. */
 export class ClusterQuorum implements NodeQuorum {
   readonly handlers: PeerHandlers
@@ -117,6 +104,7 @@ export class ClusterQuorum implements NodeQuorum {
    * The voters whose connections have closed or could not be opened. A voter that was never contacted is not included.
    */
   readonly #disconnected = new Set<NodeId>()
+  readonly #repeated = new RepeatedRequests()
   #pendingRequests = 0
   #lastNumber = 0
   #closed = false
@@ -125,7 +113,7 @@ export class ClusterQuorum implements NodeQuorum {
     this.#options = options
     this.#deps = deps
     const { replica, controller } = deps
-    const incoming = new IncomingRequests(deps)
+    const incoming = new IncomingRequests(deps, this.#repeated)
     this.handlers = {
       message: (from, service, payload) => {
         if (service === 'raft') replica.message(from, payload)
@@ -213,13 +201,18 @@ export class ClusterQuorum implements NodeQuorum {
     return this.#deps.replica.history(from)
   }
 
-  async request<R extends ControllerRequest>(request: R, timeoutMs?: Millis): Promise<ControllerResponse<R>> {
-    return (await this.decide(request, timeoutMs)).response
+  async request<R extends ControllerRequest>(
+    request: R,
+    timeoutMs?: Millis,
+    origin?: ChangeOrigin,
+  ): Promise<ControllerResponse<R>> {
+    return (await this.decide(request, timeoutMs, origin)).response
   }
 
   async decide<R extends ControllerRequest>(
     request: R,
     timeoutMs = this.#options.requestTimeoutMs,
+    origin?: ChangeOrigin,
   ): Promise<Decided<R>> {
     if (this.#closed) throw new ApiError('NOT_CONTROLLER', `node ${this.#options.nodeId} is stopping`)
     if (this.#pendingRequests >= maxPendingRequests && isFromClient(request))
@@ -236,6 +229,8 @@ export class ClusterQuorum implements NodeQuorum {
         // Do not number describeQuorum requests. They are frequent, and would displace changes from the controller's
         // deduplication cache.
         number: request.kind === 'describeQuorum' ? undefined : ++this.#lastNumber,
+        origin,
+        namedEpoch: 0,
         deadline,
         before: this.image,
         mayHaveApplied: false,
@@ -275,7 +270,7 @@ export class ClusterQuorum implements NodeQuorum {
     let attempts = 0
     for (;;) {
       if (this.#mustYield(pending.request)) await this.#deps.turns.next(clientWork)
-      if (pending.isFinished) throw this.#failure(pending)
+      if (pending.isFinished || pending.origin?.isAbandoned?.() === true) throw this.#failure(pending)
       const { leader, epoch } = this.#deps.replica.status()
       if (leader === undefined) {
         const hasLeader = await this.#waitForStatus(
@@ -308,16 +303,22 @@ export class ClusterQuorum implements NodeQuorum {
     detour: Detour,
     pending: PendingRequest<R>,
   ): Promise<Decided<R> | undefined> {
-    const { request, number, earlier } = pending
+    const { request, earlier, origin } = pending
+    if (origin?.isAbandoned?.() === true) throw this.#failure(pending)
     const left = this.#remainingMs(pending)
     pending.mayHaveApplied = true
     if (!earlier.includes(request)) earlier.push(request)
-    const encoded = encodeRequest(request, withMargin(left), number, this.#deps.replica.lineage.recent)
-    const outcome = decodeOutcome<R['kind']>(request.kind, await detour(encoded, left))
+    const outcome = decodeOutcome<R['kind']>(request.kind, await detour(this.#encode(pending, left), left))
+    if (outcome.kind === 'notActive') pending.namedEpoch = Math.max(pending.namedEpoch, outcome.epoch ?? 0)
     if (outcome.kind === 'unknown') pending.request = requestForRetry(request, this.#deps.random)
     if (outcome.kind === 'unknown' || outcome.kind === 'notActive') return undefined
     pending.isFinished = true
     return responseOf<R>(await this.#correctRetry(pending, outcome))
+  }
+
+  #encode(pending: PendingRequest<ControllerRequest>, leftMs: Millis): Uint8Array {
+    const { recent } = this.#deps.replica.lineage
+    return encodeRequest(pending.request, withMargin(leftMs), pending.number, recent, addressOf(pending, this.epoch))
   }
 
   /** Whether a client's request must continue in a later turn. One commit may complete a thousand of them. */
@@ -332,6 +333,8 @@ export class ClusterQuorum implements NodeQuorum {
   ): Promise<Decided<R> | undefined> {
     switch (outcome.kind) {
       case 'notActive':
+        pending.namedEpoch = Math.max(pending.namedEpoch, outcome.epoch ?? 0)
+        return undefined
       case 'notSent':
         return undefined
       case 'unknown':
@@ -355,6 +358,7 @@ export class ClusterQuorum implements NodeQuorum {
     { request, before, earlier }: PendingRequest<ControllerRequest>,
     outcome: RequestOutcome,
   ): RequestOutcome | Promise<RequestOutcome> {
+    if (isForwardedChange(request)) markReached('a broker repeats a change')
     const steps = outcomeOfRetry(request, outcome, before, this.image, earlier)
     return isFromClient(request) ? this.#deps.turns.complete(clientWork, steps) : complete(steps)
   }
@@ -362,12 +366,14 @@ export class ClusterQuorum implements NodeQuorum {
   /**
    * Sends the request to this node's controller. The outcome is unknown if no majority commits it before the timeout.
    */
-  async #requestLocally<R extends ControllerRequest>({
-    request,
-    deadline,
-  }: PendingRequest<R>): Promise<AttemptOutcome<R>> {
+  async #requestLocally<R extends ControllerRequest>(pending: PendingRequest<R>): Promise<AttemptOutcome<R>> {
+    const { request, deadline, number } = pending
     const left = deadline - this.#deps.clock.monotonic()
-    return this.#withTimeout(left, this.#deps.controller.request(request, withMargin(left)))
+    const change = addressOf(pending, this.epoch)
+    const decide = () => this.#deps.controller.request(request, withMargin(left), change)
+    // A detour may bring a copy of a change back to this node.
+    const outcome = change === undefined ? decide() : this.#repeated.once(this.#options, number, decide)
+    return this.#withTimeout(left, outcome as Promise<AttemptOutcome<R>>)
   }
 
   async #requestFromLeader<R extends ControllerRequest>(
@@ -378,15 +384,12 @@ export class ClusterQuorum implements NodeQuorum {
     const { replica } = this.#deps
     const left = this.#remainingMs(pending)
     const { kind } = pending.request
-    const encoded = encodeRequest(pending.request, withMargin(left), pending.number, replica.lineage.recent)
+    const encoded = this.#encode(pending, left)
     const target = { nodeId: leader.id, address: leader.address === '' ? undefined : leader.address }
-    const response = requestWithRetries(
-      this.#deps,
-      target,
-      { header: encoded, attachments: [] },
-      left,
-      () => (pending.mayHaveApplied = true),
-    )
+    const response = requestWithRetries(this.#deps, target, { header: encoded, attachments: [] }, left, () => {
+      pending.mayHaveApplied = true
+      return !pending.isFinished && pending.origin?.isAbandoned?.() !== true
+    })
       .then(({ header }): AttemptOutcome<R> => decodeOutcome<R['kind']>(kind, header))
       .catch((error: unknown): AttemptOutcome<R> => {
         // The request may have taken effect even if its response is malformed.

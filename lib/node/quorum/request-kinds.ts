@@ -59,3 +59,8 @@ export function faultyBrokerOf(request: ControllerRequest): NodeId | undefined {
     ? request.brokerId
     : undefined
 }
+
+/** Whether a request may take a topic, a permission or a password away from clients. An ACL can also deny access. */
+export function isRevocation({ kind }: ControllerRequest): boolean {
+  return ['deleteTopics', 'createAcls', 'deleteAcls', 'alterCredentials'].includes(kind)
+}

@@ -2,12 +2,12 @@
  * Retries requests whose outcome is unknown, and corrects the outcome of the retry. If the first attempt took effect,
  * the retry may be rejected, for example because the topic to delete no longer exists. That rejection means success.
  */
-import { matchesFilter } from '../../common/acls.ts'
+import { aclKey, matchesFilter } from '../../common/acls.ts'
 import { unreachable } from '../../common/assert.ts'
 import type { ErrorName } from '../../common/errors.ts'
 import type { Millis } from '../../common/ids.ts'
 import type { Clock, Random, Timer } from '../../common/deps.ts'
-import { mapSteps, type Steps } from '../../common/steps.ts'
+import { forEachStep, mapSteps, type Steps } from '../../common/steps.ts'
 import { createdBefore } from '../controller/create-topics.ts'
 import { isReassigning, originalReplicas } from '../controller/reassignment.ts'
 import type { ItemError } from '../controller/item-error.ts'
@@ -27,14 +27,14 @@ const retryGrowth = 1.5
 
 /**
  * Sends a request, and resends it while there is no response, because messages may be lost on a live connection.
- * Resolves with the first response, and rejects when all attempts have failed.
+ * Resolves with the first response, and rejects when all attempts have failed. `beforeRetry` can stop the retries.
  */
 export function requestWithRetries(
   { peers, clock }: { readonly peers: Peers; readonly clock: Clock },
   to: PeerTarget,
   payload: Payload,
   limitMs: Millis,
-  onRetry: () => void,
+  beforeRetry: () => boolean,
 ): Promise<Payload> {
   const deadline = clock.monotonic() + limitMs
   return new Promise((resolve, reject) => {
@@ -47,8 +47,7 @@ export function requestWithRetries(
         left <= retryMs
           ? undefined
           : clock.after(retryMs, () => {
-              onRetry()
-              attempt(retryMs * retryGrowth)
+              if (beforeRetry()) attempt(retryMs * retryGrowth)
             })
       peers.request(to, 'controller', payload, left).then(
         (response) => {
@@ -172,7 +171,11 @@ function* itemsDone(
       return { partitions: yield* corrected('ELECTION_NOT_NEEDED', partitions, isElected) }
     }
     case 'deleteAcls': {
-      const gone = [...before.security.acls].filter(([key]) => !after.security.acls.has(key)).map(([, acl]) => acl)
+      // Every ACL that matches is gone now. `after` cannot show that if the response came through a detour.
+      const { deleted } = response as ControllerResponses['deleteAcls']
+      const known = new Map(before.security.acls)
+      yield* forEachStep(deleted.flat(), (acl) => known.set(aclKey(acl), acl))
+      const gone = [...known.values()]
       return { deleted: yield* mapSteps(request.filters, (filter) => gone.filter((acl) => matchesFilter(filter, acl))) }
     }
     case 'alterCredentials': {

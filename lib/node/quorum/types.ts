@@ -3,6 +3,7 @@ import type { Epoch, Millis, NodeId, Offset, Timestamp } from '../../common/ids.
 import type { ControllerRequest, ControllerResponse } from '../controller/requests.ts'
 import type { MetadataDelta, MetadataImage } from '../metadata/image.ts'
 import type { MetadataRecord, MetadataVoter } from '../metadata/records.ts'
+import type { ClientChange } from '../controller/client-changes.ts'
 
 /** A committed entry of the metadata log. */
 export interface HistoryEntry {
@@ -21,6 +22,12 @@ export type MetadataListener = (delta: MetadataDelta, image: MetadataImage) => u
 export interface Decided<R extends ControllerRequest> {
   readonly response: ControllerResponse<R>
   readonly endOffset: Offset
+}
+
+/** The client that waits for a change. */
+export interface ChangeOrigin extends ClientChange {
+  /** Whether the client has left, and this broker has been without a lease. No further attempt is made then. */
+  readonly isAbandoned?: (() => boolean) | undefined
 }
 
 /** The quorum as this node sees it. */
@@ -48,7 +55,11 @@ export interface Quorum {
    * - REQUEST_TIMED_OUT: the change may or may not take effect.
    * - The error with which the controller rejected the request.
    */
-  request<R extends ControllerRequest>(request: R, timeoutMs?: Millis): Promise<ControllerResponse<R>>
+  request<R extends ControllerRequest>(
+    request: R,
+    timeoutMs?: Millis,
+    origin?: ChangeOrigin,
+  ): Promise<ControllerResponse<R>>
   /** Yields the committed entries starting at `from`, or at the start of this node's log if that is later. */
   history(from: Offset): AsyncIterable<HistoryEntry>
   /** The quorum as this node sees it. A `describeQuorum` request returns what the leader knows. */

@@ -13,6 +13,7 @@ import { replayInSteps } from '../metadata/replay.ts'
 import { encodeInSteps } from './record-codec.ts'
 import type { ProposedEntry } from './replica-types.ts'
 import type { Steps } from '../../common/steps.ts'
+import { type ClientChange, recordsOfChange } from '../controller/client-changes.ts'
 
 /** Entries that are not appended yet. */
 export interface PreparedEntries {
@@ -74,9 +75,14 @@ export class UncommittedState {
   }
 
   /** Decides a request. Throws ApiError if the whole request is rejected. */
-  *decide<R extends DecidedRequest>(request: R, inputs: DecisionInputs): Steps<PreparedDecision<R>> {
+  *decide<R extends DecidedRequest>(
+    request: R,
+    inputs: DecisionInputs,
+    change?: ClientChange,
+  ): Steps<PreparedDecision<R>> {
     const { records, atomic, parts = [], response } = yield* decide(this.#pending, request, inputs)
-    return { response, records, ...(yield* this.entries(records, atomic ? parts : 'anywhere')) }
+    const appended = change === undefined ? records : recordsOfChange(this.#pending, change, records)
+    return { response, records, ...(yield* this.entries(appended, atomic ? parts : 'anywhere')) }
   }
 
   /** Encodes records as entries. */

@@ -2,6 +2,7 @@
 import type { Millis, NodeId } from '../../common/ids.ts'
 import type { Clock, Logger } from '../../common/deps.ts'
 import type { Ending } from './peer-connection.ts'
+import { adviceFor } from './cluster-mismatch.ts'
 
 /**
  * How long attempts to connect to an address must fail before that is a warning. Shorter outages are normal while nodes
@@ -38,7 +39,7 @@ export class FailureLog {
   /** Logs a failed attempt to connect. The node id is undefined or negative if only the address is known. */
   dialFailed(nodeId: NodeId | undefined, address: string, { reason, rejected }: Ending): void {
     const failing = this.#failingAddress(nodeId, address)
-    const fields = { ...(nodeId === undefined ? {} : { peer: nodeId }), address, reason }
+    const fields = { ...(nodeId === undefined ? {} : { peer: nodeId }), address, reason, ...adviceFor(rejected) }
     const isLasting = this.#clock.monotonic() - failing.sinceMs >= warnAfterMs
     // A node that is in its own bootstrap list connects to itself.
     if (rejected?.kind === 'self') this.#logOnce(failing, 'debug', fields, 'cannot connect to a peer')
@@ -51,7 +52,7 @@ export class FailureLog {
     const failing = this.#failingAddress(undefined, address)
     if (rejected === undefined || rejected.kind === 'self')
       this.#logOnce(failing, 'debug', { address, reason }, 'cannot connect to a peer')
-    else this.#logOnce(failing, 'warn', { address, reason }, 'peer handshake rejected')
+    else this.#logOnce(failing, 'warn', { address, reason, ...adviceFor(rejected) }, 'peer handshake rejected')
   }
 
   /** Forgets the failures of an address that has responded, so that its next outage is logged again. */

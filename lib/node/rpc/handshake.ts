@@ -87,6 +87,8 @@ export type RejectionKind = 'other' | 'cluster' | 'version' | 'node' | 'self' | 
 export interface Rejected {
   readonly kind: RejectionKind
   readonly reason: string
+  /** The node that the caller wanted to reach. This field is not sent. */
+  readonly wantedNodeId?: NodeId | undefined
 }
 
 /** The protocol version to use, or the rejection. */

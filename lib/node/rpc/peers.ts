@@ -24,6 +24,7 @@ import {
   type PeerService,
   type PeerTarget,
 } from './types.ts'
+import { ClusterMismatch } from './cluster-mismatch.ts'
 
 /** Peers with a lifecycle: `listen`, `serve`, then `stop` or `cut`. */
 export interface PeerNode extends Peers {
@@ -40,6 +41,7 @@ export interface PeerNode extends Peers {
   askIntroduction(address: string, timeoutMs?: Millis): Promise<Introduction | undefined>
   /** Returns the cluster ids of the nodes that tried to connect to this node's id between `introduce` and `serve`. */
   callingClusters(): readonly Uuid[]
+  readonly clusterMismatch: Pick<ClusterMismatch, 'reason'>
   /** Starts handshakes with this identity. Before that, messages are dropped and requests fail. */
   serve(local: LocalPeer, handlers: PeerHandlers): void
   /**
@@ -66,6 +68,7 @@ export function createPeers(limits: Partial<PeerLimits>, deps: PeerDeps): PeerNo
 class PeerConnections implements PeerNode, LinkOwner {
   readonly limits: PeerLimits
   readonly deps: PeerDeps
+  readonly clusterMismatch: ClusterMismatch
   readonly #transport: PeerTransport
   readonly #connector: Connector
   readonly #failures: FailureLog
@@ -88,6 +91,7 @@ class PeerConnections implements PeerNode, LinkOwner {
   constructor(limits: PeerLimits, deps: PeerDeps) {
     this.limits = limits
     this.deps = deps
+    this.clusterMismatch = new ClusterMismatch(deps.clock)
     this.#duplicates = new DuplicateCheck(limits, deps.clock)
     this.#transport = deps.transport ?? plainTransport
     this.#connector = new Connector(limits, this.#transport, deps.clock)
@@ -200,6 +204,8 @@ class PeerConnections implements PeerNode, LinkOwner {
         attempt.finish(ending === undefined ? 'succeeded' : 'failed')
         this.#logDial(link.nodeId, address, ending)
         if (ending?.rejected?.kind === 'duplicate') owner.local.onDuplicate?.(ending.rejected.reason)
+        if (ending?.rejected !== undefined)
+          this.clusterMismatch.rejected({ ...ending.rejected, wantedNodeId: side.wanted })
         link.dialled(channel, ending)
         if (ending !== undefined || connection.peer === undefined || connection.peer.nodeId === link.nodeId) return
         this.#realIds.set(link.nodeId, connection.peer.nodeId)
@@ -265,6 +271,7 @@ class PeerConnections implements PeerNode, LinkOwner {
     this.#handshaking.set(connection, {
       done: (ending) => {
         timer.cancel()
+        if (ending?.rejected !== undefined) this.clusterMismatch.rejected(ending.rejected)
         if (ending !== undefined && !this.#stopped) this.#failures.acceptFailed(socket.remoteAddress ?? '?', ending)
       },
     })

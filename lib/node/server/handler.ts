@@ -12,7 +12,7 @@ import type { Turns } from '../../io/turns.ts'
 import type { Broker, OffsetLookup, OffsetResult } from '../broker/types.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import type { ApiSchema, Decoded, Encodable, Fields } from '../../protocol/schema.ts'
-import type { Quorum } from '../quorum/types.ts'
+import type { ChangeOrigin, Quorum } from '../quorum/types.ts'
 import type { FetchSessions } from './apis/shared/fetch-sessions.ts'
 import type { Session } from './interception/session.ts'
 import type { Client, KnownActivity } from './monitoring/group-activity-types.ts'
@@ -25,7 +25,7 @@ import type { LineageEpoch, StoreLayout } from '../../../storage/types.ts'
 import type { ReadMemory } from '../broker/fetch/read-memory.ts'
 
 /** The client that sent a request, and its connection. */
-export interface RequestContext {
+export interface RequestContext extends ChangeOrigin {
   /** The authenticated principal, or `User:ANONYMOUS`. */
   readonly principal: string
   /** The client's IP address, in the form that ACLs use. */
@@ -70,10 +70,10 @@ export interface Services {
   readonly nodeId: NodeId
   readonly clusterId: Uuid
   readonly config: BrokerConfig
-  /** A change that is requested here returns once every healthy broker has applied it. */
+  /** A change that is requested here returns once every healthy broker has applied it. Pass its context. */
   readonly quorum: Quorum
   /** Catches up with the active controller, and returns whether this broker has replayed its changes. */
-  readonly confirmMetadata: (timeoutMs: Millis) => Promise<boolean>
+  readonly confirmMetadata: (timeoutMs: Millis, origin?: ChangeOrigin) => Promise<boolean>
   readonly broker: Broker
   readonly fetchSessions: FetchSessions
   /** Returns the tracked activity of a group and of the given clients. */
@@ -89,6 +89,8 @@ export interface Services {
   /** Undefined if the levels of the logger cannot be changed. */
   readonly logLevels?: LogLevels | undefined
   readonly trends: Pick<Trends, 'diskGrowth' | 'absences' | 'losses'>
+  /** See `ClusterMismatch.reason`. */
+  readonly clusterMismatch?: (() => string | undefined) | undefined
   /** Returns the `NodeReport` of any node as JSON. Throws ApiError. */
   nodeReport(nodeId: NodeId): Promise<Uint8Array>
   /** Path of the data directory, as DescribeLogDirs shows it. */

@@ -289,6 +289,7 @@ async function joinQuorum(
       self: { id: nodeId, directoryId, address: addressOf(peers) },
       isController,
       clusterId,
+      incarnationId,
       epochId: epochIdOf(incarnationId),
       initialVoters: identity.initialVoters,
       bootstrap,

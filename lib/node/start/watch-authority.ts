@@ -15,6 +15,9 @@ import { ClientRedirects } from './membership/client-redirects.ts'
 import { LeaseWatch } from './membership/lease-watch.ts'
 import { OffsetLookups } from './relay/offset-lookups.ts'
 import { Relay } from './relay/relay.ts'
+import { StaleRequests } from '../server/network/stale-requests.ts'
+import { credentialVersion } from '../server/security/sasl/credentials.ts'
+import { confirmMetadata } from './membership/metadata-barrier.ts'
 
 /** The time in which waiting requests can fail with an error, which is more specific than a disconnect. */
 const disconnectDelayMs: Millis = 100
@@ -54,10 +57,17 @@ function hasSlowDisk({ view }: BrokerContext): boolean {
 export function testimonies(context: BrokerContext, lease: LeaseWatch): (asking: NodeId) => Testimony {
   const replacedEnds = new Map<NodeId, Offset>()
   onLeadersReplaced(context, (replaced, endOffset) => replaced.forEach((id) => replacedEnds.set(id, endOffset)))
+  const deletedEnds = new Map<NodeId, Offset>()
+  const unsubscribe = context.quorum.subscribe(({ deletedTopics }, { endOffset }) => {
+    for (const { partitions } of deletedTopics)
+      for (const { replicas } of partitions) for (const id of replicas) deletedEnds.set(id, endOffset)
+  })
+  context.shutdown.push(unsubscribe)
   return (asking) => ({
     leasedEndOffset:
       lease.isHeartbeatOverdue || lease.confirmedAt === -Infinity ? undefined : context.quorum.image.endOffset,
     replacedEndOffset: replacedEnds.get(asking) ?? 0,
+    deletedEndOffset: deletedEnds.get(asking),
   })
 }
 
@@ -125,6 +135,12 @@ export function redirectClients(
       }),
   })
   dispatcher.gate = lease
+  dispatcher.staleRequests = new StaleRequests({
+    lease,
+    hasAuthorizer: Boolean(context.config['authorizer.class.name']),
+    credentialVersion: (principal) => credentialVersion(quorum.image.security, principal),
+    confirmMetadata: (timeoutMs, source) => confirmMetadata(quorum, timeoutMs, source),
+  })
   peerRouter.relayed.dispatcher = dispatcher
   shutdown.push(() => void (peerRouter.relayed.dispatcher = undefined))
   lease.onCheck((authority) => {

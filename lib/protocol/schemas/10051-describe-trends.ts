@@ -25,5 +25,7 @@ export const describeTrends = api(10051, 'DescribeTrends', '0', '0+', {
     lossAgeMs: int64('0+', { default: 0, tag: 1 }),
     /** Some of those partitions, among those that the client may describe. */
     lossPartitions: array('0+', { topic: string('0+'), partition: int32('0+') }, { tag: 2 }),
+    /** The cluster ids of this broker and of a peer, if a recent handshake has failed because they differ. */
+    clusterMismatch: string('0+', { nullable: '0+', default: null, tag: 3 }),
   },
 })

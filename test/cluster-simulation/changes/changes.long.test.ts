@@ -5,7 +5,9 @@ import { loadSimulated } from '../bundle.ts'
 import type * as Scenario from './scenario.ts'
 
 const seed = chooseSeed()
-const { makeChanges, nameRecreatedTopic } = await loadSimulated<typeof Scenario>('changes/scenario.ts', 'changes', [])
+const { makeChanges, nameRecreatedTopic, changeDuringShortPauses, writeAfterDeletion } = await loadSimulated<
+  typeof Scenario
+>('changes/scenario.ts', 'changes', [])
 const staleIn = (results) => [...new Set(results.filter(({ isStale }) => isStale).map(({ name }) => name))]
 
 for (const delayMs of [0, 60])
@@ -14,18 +16,21 @@ for (const delayMs of [0, 60])
   })
 
 for (const trouble of ['paused', 'dead'])
-  t.test(`a ${trouble} broker delays one change by a second, and fails none`, async (t) => {
-    const results = await makeChanges(seed, trouble)
-    t.strictSame(staleIn(results), [])
-    const seconds = results.filter(({ tookMs }) => tookMs > 900).map(({ tookMs }) => (tookMs / 1000).toFixed(1))
-    t.strictSame(seconds, ['1.0'])
-  })
+  t.test(
+    `a ${trouble} broker delays changes by at most a lease until it is disconnected, and fails none`,
+    async (t) => {
+      const results = await makeChanges(seed, trouble)
+      t.strictSame(staleIn(results), [])
+      const delays = results.filter(({ tookMs }) => tookMs > 900).map(({ tookMs }) => Math.round(tookMs / 1000))
+      t.strictSame(delays, [1, 4], 'the first change waits a second, and a password waits a lease for each mechanism')
+    },
+  )
 
 t.test('without the barrier, every kind of change is stale', async (t) => {
   const edit = {
     file: 'lib/node/start/membership/change-barrier.ts',
-    find: 'await this.#inForce(endOffset)',
-    replace: '',
+    find: 'if (!mayChangeMetadata(request)) return response',
+    replace: 'return response',
   }
   const results = await (await loadSimulated('changes/scenario.ts', 'no barrier', [edit])).makeChanges(seed, 150)
   t.strictSame(staleIn(results).sort(), [...new Set(results.map(({ name }) => name))].sort())
@@ -33,4 +38,20 @@ t.test('without the barrier, every kind of change is stale', async (t) => {
 
 t.test('a broker that is behind applies a change to the topic that has the name now', async (t) => {
   t.strictSame(await nameRecreatedTopic(seed), { DeleteTopics: 'NONE', DeleteRecords: 'POLICY_VIOLATION' })
+})
+
+t.test('nothing is acknowledged into a topic after its deletion has returned', async (t) => {
+  for (const trouble of ['paused', 'cut link'])
+    for (const replicas of [1, 3])
+      for (const afterMs of [0, 3000, 8000]) {
+        const scene = { trouble, replicas, afterMs }
+        t.equal(await writeAfterDeletion(seed, scene), false, JSON.stringify(scene))
+      }
+})
+
+t.test('short pauses that fence nobody close no connection', async (t) => {
+  const results = []
+  for (let round = 0; round < 12; round++) results.push(await changeDuringShortPauses(seed + round))
+  const closed = results.filter(({ isFenced }) => !isFenced).map((result) => result.closed)
+  t.strictSame([...new Set(closed)], [0])
 })

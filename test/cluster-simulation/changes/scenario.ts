@@ -10,6 +10,9 @@ import { random, saslPort, SimulatedCluster } from '../cluster.ts'
 import { securityConfigs } from '../plan.ts'
 import { current } from '../releases.ts'
 import { World } from '../world/world.ts'
+import { delay } from '../../../lib/io/delay.ts'
+import { buildBatch } from '../../../lib/protocol/records/batch-builder.ts'
+import { zeroUuid } from '../../../lib/common/ids.ts'
 
 /** Runs a client against a new cluster. The node `odd` is a follower of the quorum, and has the given trouble. */
 async function withCluster(seed: number, trouble: number | 'paused' | 'dead', client): Promise<void> {
@@ -43,7 +46,7 @@ async function withCluster(seed: number, trouble: number | 'paused' | 'dead', cl
       else
         for (const { machine } of cluster.nodes)
           if (machine !== odd.machine) world.network.slow(machine, odd.machine, trouble)
-      await client(admin, { controller, odd: odd.id, other: other.id })
+      await client(admin, { controller, odd: odd.id, other: other.id, world, cluster })
       isDone = true
     }
     world.start('client', world.machine('client'), () => void run().catch((error) => fail('client', error)))
@@ -104,4 +107,65 @@ export async function nameRecreatedTopic(seed: number) {
     }
   })
   return errors
+}
+
+/** Creates topics through every broker while each node pauses repeatedly for up to 1.2 s. */
+export async function changeDuringShortPauses(seed: number) {
+  const result = { closed: 0, isFenced: false }
+  await withCluster(seed, 0, async (admin, { world, cluster }) => {
+    const endMs = world.events.now + 40_000
+    const isRunning = (): boolean => world.events.now < endMs && !cluster.messages.has('broker fenced')
+    const connections = await Promise.all(cluster.nodes.map(({ id }) => admin.broker(id)))
+    const pausing = cluster.nodes.map(async ({ process }) => {
+      while (isRunning()) {
+        process.pause()
+        await delay(systemClock, 300 + random.below(900))
+        process.resume(world.events.now)
+        await delay(systemClock, 200 + random.below(300))
+      }
+    })
+    const changing = connections.map(async (connection) => {
+      while (isRunning() && connection.isOpen) {
+        const topics = [{ name: random.uuid(), numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }]
+        await connection
+          .request(api.createTopics, { topics, timeoutMs: 25_000, validateOnly: false })
+          .catch(() => result.closed++)
+        await admin.delay(100)
+      }
+    })
+    await Promise.all([...pausing, ...changing])
+    result.isFenced = cluster.messages.has('broker fenced')
+  })
+  return result
+}
+
+/**
+ * Deletes a topic whose leader has been in trouble for `afterMs`, and writes to that leader with acks=1 as soon as the
+ * deletion has returned. Returns whether the write was acknowledged.
+ */
+export async function writeAfterDeletion(seed: number, { trouble, replicas, afterMs }): Promise<boolean> {
+  let isAcknowledged = false
+  await withCluster(seed, 0, async (admin, { controller, odd, other, world, cluster }) => {
+    const [name, timeoutMs] = ['orders', 30_000]
+    const assignments = [[odd, other, controller].slice(0, replicas)]
+    await createTopics(admin, [{ name, partitions: -1, replicationFactor: -1, configs: {}, assignments }], timeoutMs)
+    const [healthy, leader] = [await admin.broker(other), await admin.broker(odd)]
+    const { process, machine } = cluster.nodes[odd - 1]
+    if (trouble === 'paused') process.pause()
+    else world.network.cut(cluster.nodes[controller - 1].machine, machine)
+    await delay(systemClock, afterMs)
+    await healthy.request(api.deleteTopics, { topicNames: [], topics: [{ name, topicId: zeroUuid }], timeoutMs })
+    const records = buildBatch([{ key: null, value: null, timestamp: systemClock.now() }])
+    const input = {
+      transactionalId: null,
+      acks: 1,
+      timeoutMs,
+      topicData: [{ name, partitionData: [{ index: 0, records }] }],
+    }
+    const writing = leader.request(api.produce, input, { maxVersion: 12 }).catch(() => undefined)
+    await delay(systemClock, 10)
+    process.resume(world.events.now)
+    isAcknowledged = (await writing)?.responses[0].partitionResponses[0].errorCode === 0
+  })
+  return isAcknowledged
 }

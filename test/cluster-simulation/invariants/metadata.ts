@@ -62,8 +62,8 @@ export function firstDifference(one: unknown, other: unknown, equal?: WeakMap<ob
   if (equal?.get(other) === one || equal?.get(one) === other) return undefined
   const [ones, others] = [fieldsOf(one), fieldsOf(other)]
   for (const key in { ...ones, ...others }) {
-    // The snapshots of earlier releases omit this field.
-    if (key === 'lossEpoch' && earlier !== undefined) continue
+    // The snapshots of earlier releases omit these fields.
+    if (['lossEpoch', 'retriedCalls', 'firstIdAfterLoss'].includes(key) && earlier !== undefined) continue
     const path = firstDifference(ones[key], others[key], equal)
     if (path !== undefined) return `.${key}${path}`
   }

@@ -2,7 +2,7 @@
 import { throwError } from '../../../lib/client/admin/changes.ts'
 import { earliestTimestamp, type Isolation, latestTimestamp, listOffsets } from '../../../lib/client/admin/offsets.ts'
 import { createTopics } from '../../../lib/client/admin/topics.ts'
-import type { Cluster } from '../../../lib/client/cluster.ts'
+import type { Cluster, ClusterOptions } from '../../../lib/client/cluster.ts'
 import { ResponseError } from '../../../lib/client/errors.ts'
 import { Fetcher } from '../../../lib/client/consumer/fetcher.ts'
 import type { ConsumedRecord } from '../../../lib/client/consumer/fetched-batches.ts'
@@ -15,6 +15,7 @@ import type { MetadataImage } from '../../../lib/node/metadata/image.ts'
 import { readingOptions } from '../../../lib/tools/chaos/reader.ts'
 import type { Seeded } from '../../support/seed.ts'
 import type { Process } from '../world/process.ts'
+import type { SimulatedNode } from '../cluster.ts'
 
 /** Dependencies of a job. */
 export interface JobDeps {
@@ -25,7 +26,10 @@ export interface JobDeps {
   readonly replicas: number
   /** Returns the offset from which no replica of a partition, such as "keys-0", has been compacted. */
   readonly compactedTo: (name: string) => Offset
-  readonly newClient: (connect?: Connect) => Cluster
+  readonly newClient: (connect?: Connect, options?: Partial<ClusterOptions>) => Cluster
+  readonly nodes: readonly SimulatedNode[]
+  /** Returns how often the nodes have reached a mark. */
+  readonly timesReached: (mark: string) => number
   /** The addresses of all brokers, for clients of the public API. */
   readonly bootstrapServers: readonly string[]
   readonly brokerIds: readonly NodeId[]

@@ -6,7 +6,7 @@ import { createAcls, deleteAcls } from '../../../lib/client/admin/acls.ts'
 import { setPassword } from '../../../lib/client/admin/users.ts'
 import type { Cluster } from '../../../lib/client/cluster.ts'
 import { loginOf } from '../../../lib/client/sasl.ts'
-import type { Acl } from '../../../lib/common/acls.ts'
+import { type Acl, aclKey } from '../../../lib/common/acls.ts'
 import { errorName } from '../../../lib/common/errors.ts'
 import type { NodeId } from '../../../lib/common/ids.ts'
 import { buildBatch } from '../../../lib/protocol/records/batch-builder.ts'
@@ -45,9 +45,11 @@ export const permissions: Job = async (deps) => {
     if (
       acls !== undefined &&
       acls === imageOf(id)?.security.acls &&
-      (error === 'TOPIC_AUTHORIZATION_FAILED') !== (acls.size === 0)
+      (error === 'TOPIC_AUTHORIZATION_FAILED') !== !acls.has(aclKey(permission))
     )
-      fail(`broker ${id} has ${acls.size} ACLs that allow a write, but responded with ${error}`)
+      fail(
+        `broker ${id} ${acls.has(aclKey(permission)) ? 'has' : 'lacks'} the ACL for a write, but responded with ${error}`,
+      )
   }
   const authenticate = async (id: NodeId, client: Cluster, password: string): Promise<boolean> => {
     const stored = imageOf(id)?.security.credentials

@@ -45,6 +45,8 @@ export class Process {
   readonly #release: (event: Event) => void
   /** The time at which the last pause ended, or Infinity while the process is paused. */
   heldUntil: Millis = -Infinity
+  /** The number of pauses that have begun. */
+  pauses = 0
   /** Events that became due while the process was paused. */
   #held: Event[] | undefined
   readonly #closing = new Set<() => void>()
@@ -85,8 +87,13 @@ export class Process {
     this.clockRate = rate
   }
 
+  get isPaused(): boolean {
+    return this.#held !== undefined
+  }
+
   /** Pauses the process, like SIGSTOP. */
   pause(): void {
+    this.pauses++
     this.#held ??= []
     this.heldUntil = Infinity
   }

@@ -48,7 +48,11 @@ const cases = {
     { response: () => ({}), roundTripMs: 700 },
     { 2000: 'doubtful', 4000: 'unconfirmed' },
   ],
-  'a slow peer with newer metadata cannot relay': [{ response: () => newer, roundTripMs: 700 }, { 2000: 'cutOff' }],
+  'a slow peer with newer metadata cannot relay': [
+    { response: () => newer, roundTripMs: 700 },
+    { 2000: 'doubtful', 3700: 'cutOff' },
+  ],
+  'a slow peer reports a replaced leader': [{ response: () => replaced, roundTripMs: 700 }, { 2000: 'cutOff' }],
   'an earlier release cannot relay': [{ response: () => ({ leasedEndOffset: 11 }) }, { 2000: 'cutOff' }],
   'a slow disk': [{ response: () => leased, facts: () => ({ disk: 'slow' }) }, { 2000: 'cutOff, relays' }],
   'other responses': [

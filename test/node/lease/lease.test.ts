@@ -5,6 +5,7 @@ import { Lease } from '../../../lib/node/lease/lease.ts'
 import { leaseTimes } from '../../../lib/node/lease/times.ts'
 import { range } from '../../support/range.ts'
 import { chooseSeed, repeatRoundCommand, rounds, seeded } from '../../support/seed.ts'
+import { confirmedUntil } from '../../../lib/node/lease/confirmations.ts'
 
 const times = leaseTimes(2000, 500)
 const at = (applied, received = applied) => ({ applied, received })
@@ -105,4 +106,31 @@ t.test('a broker never has a lease for a leadership that it lost more than a ses
     histories.some(({ waits }) => waits > 0),
     'renewals have waited for metadata',
   )
+})
+
+t.test('a renewal needs the earlier epochs, the deletion of a led topic, and every change of access', async (t) => {
+  const image = { topicsById: new Map([['id', { partitions: [{ leader: 1 }] }]]) }
+  const cases = {
+    config: [5, 5],
+    removeTopic: [8, 5],
+    acl: [8, 8],
+    removeAcl: [8, 8],
+    scramCredential: [8, 8],
+    removeScramCredential: [8, 8],
+  }
+  for (const [type, expected] of Object.entries(cases)) {
+    const grants = new Grants(5)
+    grants.appended([{ type, topicId: 'id' }], image, 8)
+    t.strictSame(
+      [1, 2].map((id) => grants.grant(id, 0, 8).leaseEndOffset),
+      expected,
+      type,
+    )
+  }
+})
+
+t.test('only the confirmations of all followers replace the lease', async (t) => {
+  const confirmations = { leaderEpoch: 7, sentAt: new Map().set(2, 100).set(3, 900) }
+  t.equal(confirmedUntil(confirmations, 7, [2, 3]), 1600)
+  t.equal(confirmedUntil(confirmations, 7, [2, 3, 4]), -Infinity)
 })

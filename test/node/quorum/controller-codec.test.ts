@@ -253,9 +253,10 @@ t.test('every kind of request and response survives a round trip', (t) => {
     for (let run = 0; run < 60; run++) {
       const request = { ...requests[kind](), kind } as ControllerRequest
       const history = { epochs: [{ epoch: 3, startOffset: 5, id: 9 }], committedEnd: 6 }
+      const change = run % 2 === 0 ? undefined : { epoch: 3, call: { id: 'call', attempt: run } }
       t.strictSame(
-        decodeRequest(encodeRequest(request, 1234.2, 7, history)),
-        { request, timeoutMs: 1235, number: 7, history },
+        decodeRequest(encodeRequest(request, 1234.2, 7, history, change)),
+        { request, timeoutMs: 1235, number: 7, history, change },
         kind,
       )
       const outcome = { kind: 'answered', response: responses[kind](), endOffset: random.below(1e9) } as RequestOutcome

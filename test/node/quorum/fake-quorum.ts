@@ -34,6 +34,9 @@ export function quorumOf(status, decide = async () => answered) {
     return { header: outcome.header ?? encodeOutcome(unregister.kind, outcome), attachments: [] }
   }
   const deps = { replica, controller, clock, peers: { request, isConnected: () => false }, turns: new Turns(clock) }
-  const quorum = new ClusterQuorum({ nodeId: 1, requestTimeoutMs: 5000 }, deps)
+  const quorum = new ClusterQuorum(
+    { nodeId: 1, requestTimeoutMs: 5000 },
+    { ...deps, logger: { warn: () => undefined } },
+  )
   return { quorum, clock, replica, told, sent, change: (fields) => replica.change(fields) }
 }

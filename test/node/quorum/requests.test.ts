@@ -154,13 +154,13 @@ t.test('a node cannot remove a live voter with its own id, and an outdated contr
   })
 })
 
-t.test('a duplicate of the last 1000 decided requests of a process is not decided again', async (t) => {
+t.test('a duplicate of a decided request of a process is not decided again', async (t) => {
   const peer = { nodeId: 2, incarnationId: 'a' }
   const isDecidedAgain = async ({ kind = 'answered', sender = peer, number, others = 0 }) => {
     const requests = new RepeatedRequests()
-    const first = await requests.once(peer, number, async () => ({ kind }))
+    await requests.once(peer, number, async () => ({ kind }))
     for (let i = 0; i < others; i++) await requests.once(peer, 2 + i, async () => answered)
-    return (await requests.once(sender, number, async () => answered)) !== first
+    return (await requests.once(sender, number, async () => answered)) === answered
   }
   const choices = {
     kind: ['answered', 'refused', 'notActive', 'unknown'],
@@ -172,7 +172,7 @@ t.test('a duplicate of the last 1000 decided requests of a process is not decide
     deepStrictEqual(await isDecidedAgain(row), !isDuplicate)
   })
   t.equal(await isDecidedAgain({ number: 1, others: 999 }), false)
-  t.equal(await isDecidedAgain({ number: 1, others: 1000 }), true)
+  t.equal(await isDecidedAgain({ number: 1, others: 5000 }), false, 'not even after its outcome was evicted')
 })
 
 const timedOut = { value: 'REQUEST_TIMED_OUT', at: between(100, 200) }

@@ -160,9 +160,15 @@ t.test('a retried deletion of ACLs or credentials reports what the first attempt
   assertMatch(t, retry(deletion), { deleted: [[acls[1]], [acls[0]]] })
   assertMatch(
     t,
-    corrected({ ...deletion, filters: [{}] }, answered({}), before, on.image).response,
-    { deleted: [[acls[0], acls[1]]] },
-    'an ACL that still exists is not reported',
+    corrected(deletion, answered({ deleted: [[acls[1]], []] }), before, before).response,
+    { deleted: [[acls[1]], [acls[0]]] },
+    'a broker that has not replayed the deletion reports it too',
+  )
+  assertMatch(
+    t,
+    corrected(deletion, answered({ deleted: [[acls[1]], []] }), on.image, on.image).response,
+    { deleted: [[acls[1]], []] },
+    'an ACL that only the controller knew is reported',
   )
   const deletions = ['a', 'b'].map((user) => ({ user, mechanism }))
   assertMatch(t, retry({ kind: 'alterCredentials', deletions, upsertions: [] }), {
@@ -180,7 +186,7 @@ t.test('a request is resent with a growing backoff, and fails only when all its 
       attempts.push({ atMs: clock.monotonic(), ...deferred() })
       return attempts.at(-1).promise
     }
-    const response = watch(requestWithRetries({ clock, peers: { request } }, {}, {}, limitMs, () => {}))
+    const response = watch(requestWithRetries({ clock, peers: { request } }, {}, {}, limitMs, () => true))
     await clock.pass(limitMs)
     const pauses = pausesBetween(attempts.map(({ atMs }) => atMs))
     checkBackoff(pauses, limitMs)

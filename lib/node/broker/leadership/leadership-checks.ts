@@ -26,6 +26,8 @@ export interface BrokerSession {
   readonly isSelfConfirmed?: boolean
   /** The default is `survivor`. */
   readonly authority?: Authority
+  /** See `Evidence.soleLeadersUntil`. */
+  readonly soleLeadersUntil?: Millis
   heartbeatSoon?(): void
 }
 
@@ -202,7 +204,9 @@ export class LeadershipChecks implements ControllerContact<Partition> {
   }
 
   #confirmedUntil(partition: Partition): Millis {
-    return confirmedUntil(this.#confirmations.get(partition), partition.leaderEpoch, this.#candidates(partition))
+    const candidates = this.#candidates(partition)
+    if (candidates.length === 0) return this.#deps.session?.soleLeadersUntil ?? Infinity
+    return confirmedUntil(this.#confirmations.get(partition), partition.leaderEpoch, candidates)
   }
 
   #led(): readonly Partition[] {

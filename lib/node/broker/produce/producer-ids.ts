@@ -31,6 +31,7 @@ export class ProducerIds {
    * clients retry.
    */
   async next(): Promise<ProducerId> {
+    this.#discardBlocksBeforeLoss()
     while (this.#next === this.#end) {
       if (this.#nextBlock === undefined) await this.#requestBlock()
       this.#useNextBlock()
@@ -41,6 +42,13 @@ export class ProducerIds {
       this.#requestBlock().catch(() => undefined)
     }
     return id
+  }
+
+  /** A transaction coordinator would mistake a new producer with such an id for one whose records it has lost. */
+  #discardBlocksBeforeLoss(): void {
+    const { nextProducerId, firstIdAfterLoss = nextProducerId } = this.#quorum.image
+    if (this.#next < firstIdAfterLoss) this.#next = this.#end
+    if (this.#nextBlock !== undefined && this.#nextBlock.first < firstIdAfterLoss) this.#nextBlock = undefined
   }
 
   #useNextBlock(): void {

@@ -57,6 +57,8 @@ export interface TransactionCoordinatorDeps {
   readonly logger: Logger
   readonly find: FindPartition
   readonly nextProducerId: () => Promise<ProducerId>
+  /** Reads the newest metadata, because a partition learns of a loss before this service does. */
+  readonly firstIdAfterLoss: () => ProducerId | undefined
   /** Writes markers to partitions that this node leads. */
   readonly writeMarkers: WriteMarkers
   /** Sends requests to other nodes, or undefined for a single broker. */
@@ -107,6 +109,7 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
         context: () => ({
           now: { wallMs: clock.now(), monotonicMs: clock.monotonic() },
           settings: options.settingsOf(this.#image),
+          firstIdAfterLoss: deps.firstIdAfterLoss(),
         }),
         onEvent: (event, leaderEpoch, partition) => this.#onEvent(event, leaderEpoch, partition),
       },

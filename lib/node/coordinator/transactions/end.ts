@@ -25,8 +25,9 @@ export function endTransaction(op: Operation, request: EndTransactionRequest, to
   const verdict = current && judge(current, request)
   // librdkafka aborts and repeats a transaction after INVALID_PRODUCER_ID_MAPPING. After a loss, the transaction of an
   // unknown producer may have been committed.
+  const mayBeLost = op.state.mayHaveLostRecords && request.producerId < (op.firstIdAfterLoss ?? Infinity)
   if (current === undefined || verdict === undefined || verdict === 'INVALID_PRODUCER_ID_MAPPING')
-    return op.reply(token, { error: op.state.mayHaveLostRecords ? 'PRODUCER_FENCED' : 'INVALID_PRODUCER_ID_MAPPING' })
+    return op.reply(token, { error: mayBeLost ? 'PRODUCER_FENCED' : 'INVALID_PRODUCER_ID_MAPPING' })
   if (verdict === 'CONCURRENT_TRANSACTIONS')
     return op.waitForMarkers(transactionalId, token, (later) => endTransaction(later, request, token))
   if (verdict === 'NONE') return op.reply(token, version >= 2 ? nextIdentity(current) : {})

@@ -1,5 +1,5 @@
 /** One call to a transaction shard, for a request or an expired timer. */
-import type { Millis } from '../../../common/ids.ts'
+import type { Millis, ProducerId } from '../../../common/ids.ts'
 import type { Now, ShardReply, Token } from '../shard.ts'
 import type { Timer, Timers } from '../timers.ts'
 import { assertTransition } from './invariants.ts'
@@ -46,6 +46,7 @@ export class Operation implements TransactionResult {
   readonly state: ShardState
   readonly now: Now
   readonly settings: TransactionSettings
+  readonly firstIdAfterLoss: ProducerId | undefined
   readonly records: TransactionRecord[] = []
   readonly replies: ShardReply<TransactionShardTypes>[] = []
   readonly events: TransactionEvent[] = []
@@ -54,6 +55,7 @@ export class Operation implements TransactionResult {
     this.state = state
     this.now = context.now
     this.settings = context.settings
+    this.firstIdAfterLoss = context.firstIdAfterLoss
   }
 
   get transactions(): ReadonlyMap<string, Transaction> {

@@ -25,6 +25,8 @@ export type TransactionResult = ShardResult<TransactionShardTypes>
 export interface TransactionContext {
   readonly now: Now
   readonly settings: TransactionSettings
+  /** See `MetadataImage.firstIdAfterLoss`. */
+  readonly firstIdAfterLoss: ProducerId | undefined
 }
 
 /** Configs of the coordinator. */

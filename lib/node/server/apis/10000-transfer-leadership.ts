@@ -16,6 +16,7 @@ export function transferLeadershipApi({ quorum }: Services): ApiHandler {
       const { leaderId, leaderEpoch } = await quorum.request(
         { kind: 'transferLeadership', id: voterId },
         controllerTimeoutOf(timeoutMs),
+        context,
       )
       return { errorCode: 0, errorMessage: null, leaderId, leaderEpoch }
     },

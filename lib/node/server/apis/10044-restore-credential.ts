@@ -23,7 +23,7 @@ export function restoreCredentialApi({ quorum }: Services): ApiHandler {
       if (user === '' || !hasKeys || iterations < scramIterations.min || iterations > scramIterations.max)
         throw new ApiError('UNACCEPTABLE_CREDENTIAL')
       const change = { kind: 'alterCredentials', deletions: [], upsertions: [{ ...request, mechanism }] } as const
-      const failed = (await quorum.request(change, controllerTimeoutMs)).users[0]?.failed
+      const failed = (await quorum.request(change, controllerTimeoutMs, context)).users[0]?.failed
       return { errorCode: errorCode(failed?.error ?? 'NONE'), errorMessage: failed?.message ?? null }
     },
     errorResponse: (_, error, errorMessage) => ({ errorCode: errorCode(error), errorMessage }),

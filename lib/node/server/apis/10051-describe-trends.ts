@@ -27,6 +27,7 @@ export function describeTrendsApi(services: Services): ApiHandler {
         topics: growth.topics.filter(({ name }) => authorize(context, 'describe', { type: 'topic', name })),
         absences: services.trends.absences(),
         inMaintenance: nodesInMaintenance(services.quorum.image),
+        clusterMismatch: services.clusterMismatch?.() ?? null,
         lossCount: losses.length,
         lossAgeMs: losses.reduce((least, { ageMs }) => Math.min(least, ageMs), losses[0]?.ageMs ?? 0),
         // The many partitions of internal topics would hide the user's partitions.

@@ -60,6 +60,7 @@ export async function createTopicsFor(
     const { topics } = await services.quorum.request(
       { kind: 'createTopics', topics: topicsToCreate, validateOnly },
       controllerTimeoutOf(timeoutMs),
+      context,
     )
     const byName = new Map(topicsToCreate.map((topic) => [topic.name, topic]))
     const describe = (created: CreatedTopic): unknown =>

@@ -7,7 +7,7 @@
  * v3: the error is TOPIC_DELETION_DISABLED instead of INVALID_REQUEST if `delete.topic.enable` is false.
  * v6: topics can be identified by id.
  */
-import { ApiError, errorCode, type ErrorName } from '../../../common/errors.ts'
+import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import { type TopicId, zeroUuid } from '../../../common/ids.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
@@ -16,11 +16,10 @@ import { type ApiHandler, defineApi, type RequestContext, type Services } from '
 import { authorize, clusterResource } from '../security/authorization.ts'
 import { controllerTimeoutOf } from './shared/controller-timeout.ts'
 import { messageOf } from './shared/error-messages.ts'
+import { behindError } from '../network/stale-requests.ts'
 
 type Request = RequestOf<typeof deleteTopics>
 type TopicResponse = ResponseInput<typeof deleteTopics>['responses'][number]
-
-const behindMessage = 'This broker has not caught up with the active controller.'
 
 export function deleteTopicsApi(services: Services): ApiHandler {
   const { quorum, config } = services
@@ -33,8 +32,8 @@ export function deleteTopicsApi(services: Services): ApiHandler {
       }
       const timeoutMs = controllerTimeoutOf(request.timeoutMs)
       // A broker that is behind may still delete by id, because the controller rejects an id that is outdated.
-      const isConfirmed = await services.confirmMetadata(timeoutMs)
-      if (!isConfirmed && !knowsAll(quorum.image, request)) throw new ApiError('NOT_CONTROLLER', behindMessage)
+      const isConfirmed = await services.confirmMetadata(timeoutMs, context)
+      if (!isConfirmed && !knowsAll(quorum.image, request)) throw behindError()
       const { selected, rejected } = selectTopics(services, request, context)
       const partitions = [...selected.keys()].map((id) => quorum.image.topicsById.get(id)?.partitions.length ?? 0)
       const isAccepted = await context.usage?.change(partitions, context.apiVersion >= 5)
@@ -43,14 +42,19 @@ export function deleteTopicsApi(services: Services): ApiHandler {
         selected.delete(topicId)
         rejected.push(failure(name, topicId, 'THROTTLING_QUOTA_EXCEEDED'))
       }
-      if (selected.size === 0) return { responses: rejected }
-      const { topics } = await quorum.request({ kind: 'deleteTopics', topicIds: [...selected.keys()] }, timeoutMs)
+      // A retry waits for the barrier even if the topic is gone, because its client reports a successful deletion.
+      if (selected.size === 0 && (context.call?.attempt ?? 0) === 0) return { responses: rejected }
+      const { topics } = await quorum.request(
+        { kind: 'deleteTopics', topicIds: [...selected.keys()] },
+        timeoutMs,
+        context,
+      )
       const done = topics.map(({ topicId, failed }): TopicResponse => {
         const reference = selected.get(topicId)
         if (failed?.error === 'UNKNOWN_TOPIC_ID' && reference?.isNamed === true)
           return isConfirmed
             ? failure(reference.name, zeroUuid, 'UNKNOWN_TOPIC_OR_PARTITION')
-            : failure(reference.name, zeroUuid, 'NOT_CONTROLLER', behindMessage)
+            : failure(reference.name, zeroUuid, 'NOT_CONTROLLER', behindError().message)
         if (failed !== undefined) return failure(reference?.name ?? null, topicId, failed.error, failed.message)
         return { name: reference?.name ?? null, topicId, errorCode: 0, errorMessage: null }
       })

@@ -23,7 +23,7 @@ export function createAclsApi({ quorum }: Services): ApiHandler {
           throw error
         }
       })
-      if (acls.length > 0) await quorum.request({ kind: 'createAcls', acls }, controllerTimeoutMs)
+      if (acls.length > 0) await quorum.request({ kind: 'createAcls', acls }, controllerTimeoutMs, context)
       return { results }
     },
     errorResponse: ({ creations }, error, message) => ({ results: creations.map(() => result(error, message)) }),

@@ -25,7 +25,7 @@ export function deleteAclsApi({ quorum }: Services): ApiHandler {
       const { deleted } =
         filters.length === 0
           ? { deleted: [] }
-          : await quorum.request({ kind: 'deleteAcls', filters }, controllerTimeoutMs)
+          : await quorum.request({ kind: 'deleteAcls', filters }, controllerTimeoutMs, context)
       return {
         filterResults: parsed.map((filter) =>
           'at' in filter

@@ -22,7 +22,9 @@ export function alterConfigsApi(services: Services): ApiHandler {
           return { error: 'INVALID_REQUEST', message: 'Null value not supported in config' } as const
         return configs.map(({ name, value }) => ({ name, operation: 'set', value }) as const)
       }
-      return { responses: await alterResources(services, resources, changesOf, { replace: true, validateOnly }) }
+      return {
+        responses: await alterResources(services, context, resources, changesOf, { replace: true, validateOnly }),
+      }
     },
     errorResponse: (request, error, message) => ({
       responses: request.resources.map((resource) => resourceFailure(resource, error, message)),

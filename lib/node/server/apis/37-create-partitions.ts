@@ -39,6 +39,7 @@ export function createPartitionsApi({ quorum }: Services): ApiHandler {
         const { topics } = await quorum.request(
           { kind: 'createPartitions', topics: changes, validateOnly },
           controllerTimeoutOf(timeoutMs),
+          context,
         )
         for (const { name, failed } of topics) {
           results.push(

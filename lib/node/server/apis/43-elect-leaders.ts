@@ -36,6 +36,7 @@ export function electLeadersApi({ quorum }: Services): ApiHandler {
       const { partitions } = await quorum.request(
         { kind: 'electLeaders', election, partitions: requested },
         controllerTimeoutOf(timeoutMs),
+        context,
       )
       const responses = partitions.map(
         ({ topic, partition, failed }) =>

@@ -48,7 +48,7 @@ export function incrementalAlterConfigsApi(services: Services): ApiHandler {
         }
       })
       const stored = resources.filter((resource) => !isLogger(resource))
-      const responses = await alterResources(services, stored, parseChanges, { replace: false, validateOnly })
+      const responses = await alterResources(services, context, stored, parseChanges, { replace: false, validateOnly })
       return { responses: [...loggers, ...responses] }
     },
     errorResponse: (request, error, message) => ({

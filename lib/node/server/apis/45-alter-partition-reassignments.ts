@@ -31,7 +31,7 @@ export function alterPartitionReassignmentsApi({ quorum }: Services): ApiHandler
         partitions: requested,
         allowReplicationFactorChange,
       } as const
-      const { partitions } = await quorum.request(reassignment, controllerTimeoutOf(timeoutMs))
+      const { partitions } = await quorum.request(reassignment, controllerTimeoutOf(timeoutMs), context)
       const responses = new Map<string, PartitionResponse[]>(topics.map(({ name }) => [name, []]))
       for (const { topic, partition, failed } of partitions)
         responses.get(topic)?.push(partitionResponse(partition, failed))

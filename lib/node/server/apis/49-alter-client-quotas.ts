@@ -20,7 +20,7 @@ export function alterClientQuotasApi({ quorum }: Services): ApiHandler {
       const parsed = entries.map((entry) => ({ entry, ...changesOf(entry) }))
       const changes = parsed.flatMap((entry) => entry.changes)
       if (changes.length > 0 && !validateOnly)
-        await quorum.request({ kind: 'alterQuotas', changes }, controllerTimeoutMs)
+        await quorum.request({ kind: 'alterQuotas', changes }, controllerTimeoutMs, context)
       return { entries: parsed.map(({ entry, failed }) => entryResponse(entry, failed)) }
     },
     errorResponse: ({ entries }, error, message) => ({

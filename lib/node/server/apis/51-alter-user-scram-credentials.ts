@@ -44,7 +44,7 @@ export function alterUserScramCredentialsApi({ quorum, turns }: Services): ApiHa
       const { users } =
         deletions.length + upsertions.length === 0
           ? { users: [] }
-          : await quorum.request({ kind: 'alterCredentials', deletions, upsertions }, controllerTimeoutMs)
+          : await quorum.request({ kind: 'alterCredentials', deletions, upsertions }, controllerTimeoutMs, context)
       const rejected = Array.from(failed, ([user, error]) => ({ user, failed: error }))
       return { results: [...users, ...rejected].map(({ user, failed: why }) => result(user, why?.error, why?.message)) }
     },

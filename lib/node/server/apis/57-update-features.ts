@@ -46,6 +46,7 @@ export function updateFeaturesApi({ quorum, broker }: Services): ApiHandler {
       const { features } = await quorum.request(
         { kind: 'updateFeatures', updates, validateOnly: request.validateOnly },
         controllerTimeoutOf(request.timeoutMs),
+        context,
       )
       for (const feature of features)
         if (feature.failed !== undefined) throw failed(feature.name, feature.failed.error, feature.failed.message)

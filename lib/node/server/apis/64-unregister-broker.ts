@@ -10,7 +10,7 @@ export function unregisterBrokerApi({ quorum }: Services): ApiHandler {
     schema: unregisterBroker,
     async handle({ brokerId }, context) {
       requireCluster(context, 'alter')
-      await quorum.request({ kind: 'unregisterBroker', brokerId }, controllerTimeoutMs)
+      await quorum.request({ kind: 'unregisterBroker', brokerId }, controllerTimeoutMs, context)
       return { errorCode: 0, errorMessage: null }
     },
     errorResponse: (_request, error, errorMessage) => ({ errorCode: errorCode(error), errorMessage }),

@@ -30,6 +30,7 @@ export function addRaftVoterApi({ quorum, config, clusterId }: Services): ApiHan
       await quorum.request(
         { kind: 'addVoter', voter: { id: voterId, directoryId: voterDirectoryId, address } },
         controllerTimeoutOf(request.timeoutMs),
+        context,
       )
       return { errorCode: 0, errorMessage: null }
     },

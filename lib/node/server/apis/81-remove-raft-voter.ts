@@ -17,7 +17,11 @@ export function removeRaftVoterApi({ quorum, clusterId }: Services): ApiHandler 
       }
       if (voterId < 0 || voterDirectoryId === zeroUuid)
         throw new ApiError('INVALID_REQUEST', 'The voter node id and directory id are required.')
-      await quorum.request({ kind: 'removeVoter', id: voterId, directoryId: voterDirectoryId }, controllerTimeoutMs)
+      await quorum.request(
+        { kind: 'removeVoter', id: voterId, directoryId: voterDirectoryId },
+        controllerTimeoutMs,
+        context,
+      )
       return { errorCode: 0, errorMessage: null }
     },
     errorResponse: (_request, error, errorMessage) => ({ errorCode: errorCode(error), errorMessage }),

@@ -27,23 +27,21 @@ import { messageOf } from '../apis/shared/error-messages.ts'
 import type { RequestUsage, Throttling } from '../throttling/throttling.ts'
 import type { Steps } from '../../../common/steps.ts'
 import { isRelayable, isRequestWithin, type ScopeLimit, scopeFor } from './request-scope.ts'
+import type { RequestSource, StaleRequests } from './stale-requests.ts'
 
 /** The buffers of a response frame, no response, or an instruction to close the connection. */
 export type Reply = readonly Buffer[] | 'none' | 'close'
 
 /** The context shared by all requests of a connection. */
-export type ConnectionContext = Omit<RequestContext, 'apiVersion' | 'clientId' | 'authorizer' | 'usage'> & {
-  /** The time at which the connection was opened, on the real monotonic clock. */
-  readonly openedAt: Millis
-  /** True if another broker has the connection, and has relayed one request of it. */
-  readonly isRelayed?: true
-  /** Throttles the connection: no request starts for this time. */
-  pause(pauseMs: Millis): void
-  /** Closes the connection once the requests in flight have their responses. */
-  end(): void
-  /** Closes the connection immediately, with a TCP reset. */
-  reset(): void
-}
+export type ConnectionContext = Omit<RequestContext, 'apiVersion' | 'clientId' | 'authorizer' | 'usage'> &
+  RequestSource & {
+    /** Throttles the connection: no request starts for this time. */
+    pause(pauseMs: Millis): void
+    /** Closes the connection once the requests in flight have their responses. */
+    end(): void
+    /** Closes the connection immediately, with a TCP reset. */
+    reset(): void
+  }
 
 /** A decoded request that has not been handled yet. */
 export interface PendingRequest {
@@ -63,11 +61,13 @@ export type RelayRequest = (frame: Buffer, connection: ConnectionContext) => Pro
 /** Holds requests while the broker does not know whether it still leads its partitions. */
 export interface RequestGate {
   readonly holdsRequests: boolean
+  /** See `LeaseWatch.leasedSince`. */
+  readonly leasedSince: Millis
   hold(resume: () => void): void
 }
 
 /** The part of a dispatcher that a connection uses. */
-export type RequestDispatcher = Pick<Dispatcher, 'traitsOf' | 'dispatch'>
+export type RequestDispatcher = Pick<Dispatcher, 'traitsOf' | 'dispatch' | 'staleRequests'>
 
 /** How a connection treats the requests of an API. */
 export type RequestTraits = Pick<ApiHandler, 'overlaps' | 'waits' | 'releasesRequest'> & {
@@ -103,6 +103,7 @@ export class Dispatcher {
   /** Set while a peer responds in this broker's place to the requests that rely on the cluster's metadata. */
   relay: RelayRequest | undefined
   gate: RequestGate | undefined
+  staleRequests?: StaleRequests
 
   constructor(handlers: readonly ApiHandler[], { logger, turns, authorizer, throttling }: DispatcherDeps) {
     this.install(handlers)
@@ -144,14 +145,31 @@ export class Dispatcher {
       if (error instanceof DecodeError) return this.#closeConnection(connection, error.message)
       throw error
     }
-    const { apiVersion, clientId } = header
-    if (this.limit !== undefined || this.relay !== undefined || connection.isRelayed === true) {
-      const redirected = this.#redirect(handler.schema.name, apiVersion, request, frame, connection)
-      if (redirected !== undefined) return redirected
+    const received = { handler, header, request, frame, connection }
+    const stale = this.staleRequests
+    return stale?.mayBeStale(handler.schema, connection) === true ? this.#admit(stale, received) : this.#route(received)
+  }
+
+  async #admit(stale: StaleRequests, received: Received): Promise<Reply> {
+    const { handler, request, connection } = received
+    const { name } = handler.schema
+    const isRedirected = (): boolean =>
+      this.limit !== undefined || (this.relay !== undefined && isRelayable(name, request))
+    try {
+      if (!(await stale.admit(name, request, connection, isRedirected))) return 'close'
+    } catch (error) {
+      return this.#failed(this.#begin(received), error)
     }
+    await this.#turns.next(name)
+    const reply = this.#route(received)
+    return reply instanceof Later ? new Promise((resolve, reject) => reply.listen(resolve, reject)) : reply
+  }
+
+  #begin({ handler, header, request, frame, connection }: Received): Exchange {
+    const { apiVersion, clientId, call } = header
     const usage =
       this.#throttling?.isActive === true ? this.#throttling.begin(connection.principal, clientId ?? '') : undefined
-    const { principal, host, listener, remote, signal, memory, releaseWhenSent, sendsFiles } = connection
+    const { principal, host, listener, remote, signal, memory, releaseWhenSent, sendsFiles, isAbandoned } = connection
     const authorizer = this.#authorizer
     // The fields are listed explicitly, because a spread followed by other fields takes V8 several microseconds.
     const context = {
@@ -163,20 +181,26 @@ export class Dispatcher {
       memory,
       releaseWhenSent,
       sendsFiles,
+      isAbandoned,
+      call,
       apiVersion,
       clientId,
       authorizer,
       usage,
     }
-    const exchange: Exchange = {
-      handler,
-      header,
-      request,
-      context,
-      connection,
-      frame,
-      startedAt: handler.timing?.now(),
+    return { handler, header, request, context, connection, frame, startedAt: handler.timing?.now() }
+  }
+
+  #route(received: Received): Eventually<Reply> {
+    const { handler, header, request, frame, connection } = received
+    const { principal, login } = connection
+    if (login !== undefined && this.staleRequests?.isRevoked(principal, login) === true) return 'close'
+    if (this.limit !== undefined || this.relay !== undefined || connection.isRelayed === true) {
+      const redirected = this.#redirect(handler.schema.name, header.apiVersion, request, frame, connection)
+      if (redirected !== undefined) return redirected
     }
+    const exchange = this.#begin(received)
+    const { usage } = exchange.context
     if (this.filter !== undefined) return this.filter(this.#pending(exchange))
     // Decoding a large request may have used up the slice. The order of overlapping requests must not change.
     if (frame.length < largeRequestBytes || handler.overlaps || this.#turns.mayRun(handler.schema.name))
@@ -355,13 +379,16 @@ export class Dispatcher {
   }
 }
 
-interface Exchange {
+interface Received {
   readonly handler: ApiHandler
   readonly header: RequestHeader
   readonly request: unknown
-  readonly context: RequestContext
   readonly connection: ConnectionContext
   readonly frame: Buffer
+}
+
+interface Exchange extends Received {
+  readonly context: RequestContext
   /** Undefined if the API is not timed, or the time has been recorded. */
   startedAt: Millis | undefined
 }

@@ -50,7 +50,8 @@ const scopeByApi = new Map<string, Scope>([
 
 const configApis: readonly string[] = ['DescribeConfigs', 'AlterConfigs', 'IncrementalAlterConfigs']
 /** Kafka's resource types for the configs and the loggers of a broker. */
-const brokerResources: readonly number[] = [4, 8]
+const loggerResource = 8
+const brokerResources: readonly number[] = [4, loggerResource]
 
 /** Whether a broker that serves `scope` may handle every request of an API. */
 export function isApiWithin(scope: Scope, api: string): boolean {
@@ -70,6 +71,12 @@ export function isRequestWithin(scope: Scope, api: string, version: number, requ
 /** Whether any other broker could handle a request in place of the one that has received it. */
 export function isRelayable(api: string, request: unknown): boolean {
   return !scopeByApi.has(api) && !(configApis.includes(api) && resourcesOf(request).some(isOfOneBroker))
+}
+
+/** Whether an audited request is one that the controller decides. */
+export function isClusterChange(api: string, request: unknown): boolean {
+  if (configApis.includes(api)) return resourcesOf(request).some(({ resourceType }) => resourceType !== loggerResource)
+  return !scopeByApi.has(api) && api !== 'BackupMetadata'
 }
 
 type Resource = RequestOf<typeof describeConfigs>['resources'][number]

@@ -17,6 +17,8 @@ export interface NodePeers extends Peers {
   askIntroduction(address: string, timeoutMs?: Millis): Promise<Introduction | undefined>
   /** See `PeerNode.callingClusters`. */
   callingClusters(): readonly Uuid[]
+  /** See `ClusterMismatch.reason`. */
+  clusterMismatch(): string | undefined
   /** Starts accepting and opening connections. */
   serve(local: LocalPeer, handlers: PeerHandlers): void
   stop(): Promise<void>
@@ -54,6 +56,7 @@ export async function bindPeers(
       introduce: (own) => peers.introduce(own),
       askIntroduction: (address, timeoutMs) => peers.askIntroduction(address, timeoutMs),
       callingClusters: () => peers.callingClusters(),
+      clusterMismatch: () => peers.clusterMismatch.reason,
       serve: (local, handlers) => peers.serve(local, handlers),
       stop: () => peers.stop(stopGraceMs),
       cut: () => peers.cut(),
@@ -73,6 +76,7 @@ const noPeers: NodePeers = {
   introduce: () => undefined,
   askIntroduction: () => Promise.resolve(undefined),
   callingClusters: () => [],
+  clusterMismatch: () => undefined,
   serve: () => undefined,
   stop: () => Promise.resolve(),
   cut: () => undefined,

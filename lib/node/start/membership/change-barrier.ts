@@ -2,6 +2,8 @@
  * Delays the response to a change until every healthy broker has applied it. Otherwise, a client could still write
  * through another broker after its permission was revoked, or into a topic that was deleted.
  *
+ * A revocation also waits for the other brokers, until their leases have ended. They cannot renew a lease without it.
+ *
  * The change is already committed, so a broker that does not confirm it in time never makes it fail.
  */
 import type { Clock, Logger } from '../../../common/deps.ts'
@@ -10,13 +12,17 @@ import { message, sint64 } from '../../../common/message.ts'
 import type { Turns } from '../../../io/turns.ts'
 import type { AskNode } from '../../broker/transactions/transaction-coordinator-service.ts'
 import type { NodeQuorum } from '../../quorum/quorum.ts'
-import { mayChangeMetadata } from '../../quorum/request-kinds.ts'
+import { isRevocation, mayChangeMetadata } from '../../quorum/request-kinds.ts'
 import type { Quorum } from '../../quorum/types.ts'
 import { messageCodec } from '../../rpc/message-codec.ts'
 import { type Payload, PeerError } from '../../rpc/types.ts'
+import { markReached } from '../../../common/mark.ts'
+import { delay } from '../../../io/delay.ts'
 
-/** The longest delay of a response. */
+/** The longest delay of a response, except for a revocation. */
 const limitMs: Millis = 1000
+/** The interval at which a revocation checks the brokers that have not confirmed it. */
+const recheckMs: Millis = 20
 /** A request outlasts the limit, so that a broker that is behind does not delay each of the following changes. */
 const requestMs: Millis = 10_000
 
@@ -39,6 +45,9 @@ interface BarrierDeps {
   readonly logger: Logger
   readonly askNode: AskNode
   readonly isSlow: (nodeId: NodeId) => boolean
+  readonly leaseMs: Millis
+  /** Whether a broker, which may be this one, may still serve clients from its own metadata. */
+  readonly mayServe: (nodeId: NodeId) => boolean
 }
 
 /** Has at most one request to each peer in flight, on behalf of all changes that are waiting. */
@@ -55,7 +64,7 @@ export class ChangeBarrier {
 
   /** Returns the quorum for API handlers, none of which can then make a change without the barrier. */
   forHandlers(): Quorum {
-    const { quorum, turns } = this.#deps
+    const { quorum, clock, turns } = this.#deps
     return {
       get image() {
         return quorum.image
@@ -70,10 +79,12 @@ export class ChangeBarrier {
       status: () => quorum.status(),
       subscribe: (listener) => quorum.subscribe(listener),
       close: () => quorum.close(),
-      request: async (request, timeoutMs) => {
-        const { response, endOffset } = await quorum.decide(request, timeoutMs)
+      request: async (request, timeoutMs, origin) => {
+        const { response, endOffset } = await quorum.decide(request, timeoutMs, origin)
         if (!mayChangeMetadata(request)) return response
+        const decidedAt = clock.monotonic()
         await this.#inForce(endOffset)
+        if (isRevocation(request)) await this.#outlastLeases(endOffset, decidedAt, timeoutMs)
         // One round may complete a thousand changes.
         if (!turns.mayRun('changes')) await turns.next('changes')
         return response
@@ -95,6 +106,20 @@ export class ChangeBarrier {
         resolve()
       })
     })
+  }
+
+  async #outlastLeases(endOffset: Offset, decidedAt: Millis, timeoutMs: Millis = Infinity): Promise<void> {
+    const { nodeId, quorum, clock, logger, leaseMs, mayServe } = this.#deps
+    const appliedBy = (id: NodeId): Offset => (id === nodeId ? quorum.appliedEndOffset : (this.#confirmed.get(id) ?? 0))
+    for (let waitedMs; (waitedMs = clock.monotonic() - decidedAt) < leaseMs; await delay(clock, recheckMs)) {
+      const brokerIds = [...quorum.image.brokers.keys()].filter((id) => appliedBy(id) < endOffset && mayServe(id))
+      if (brokerIds.length === 0) return
+      // The client must get its response, even if the sessions are longer than its timeout.
+      if (waitedMs >= timeoutMs / 2)
+        return logger.warn({ brokerIds, leaseMs }, 'brokers may not enforce a change until their leases end')
+      for (const id of brokerIds) if (id !== nodeId && !this.#rounds.has(id)) void this.#startRound(id)
+    }
+    markReached('a change has waited for the end of a lease')
   }
 
   async #appliedBy(peer: NodeId, endOffset: Offset): Promise<void> {
@@ -129,8 +154,9 @@ export class ChangeBarrier {
       this.#confirmed.set(peer, endOffset)
       return endOffset >= wanted
     } catch (error) {
-      // A PeerError means that the broker is down, or runs a release without this service.
       if (!(error instanceof PeerError)) logger.error({ err: error }, 'internal error in a request to a broker')
+      // The broker runs a release without this service, or is starting and will catch up before it serves clients.
+      else if (error.kind === 'unsupported' || error.kind === 'failed') this.#confirmed.set(peer, wanted)
       return false
     }
   }

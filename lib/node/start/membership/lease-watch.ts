@@ -67,6 +67,15 @@ export class LeaseWatch implements BrokerSession {
     return this.#deps.clock.monotonic() >= this.#lease.endsAt
   }
 
+  /** The time since which the lease has lasted without a gap, or Infinity if it has expired. */
+  get leasedSince(): Millis {
+    return this.isSessionExpired ? Infinity : this.#lease.regainedAt
+  }
+
+  get soleLeadersUntil(): Millis {
+    return this.#evidence.soleLeadersUntil(this.#now())
+  }
+
   get isHeartbeatOverdue(): boolean {
     return !this.#isClosed && this.#deps.clock.monotonic() >= this.#lease.overdueAt
   }

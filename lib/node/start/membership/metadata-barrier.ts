@@ -10,9 +10,10 @@ import type { Millis, NodeId } from '../../../common/ids.ts'
 import type { Clock, Logger } from '../../../common/deps.ts'
 import type { Turns } from '../../../io/turns.ts'
 import type { NodeQuorum } from '../../quorum/quorum.ts'
-import type { Quorum } from '../../quorum/types.ts'
+import type { ChangeOrigin, Quorum } from '../../quorum/types.ts'
 import type { ApiHandler } from '../../server/handler.ts'
 import { replayed } from './quorum-wait.ts'
+import { markReached } from '../../../common/mark.ts'
 
 /** The time limit of one attempt to catch up. */
 const limitMs: Millis = 400
@@ -21,6 +22,7 @@ const limitMs: Millis = 400
  * bypass.
  */
 const bypassMs: Millis = 2000
+const reportIntervalMs: Millis = 60_000
 
 const describingApis: ReadonlySet<string> = new Set([
   'Metadata',
@@ -55,9 +57,10 @@ const resolvingLimitMs: Millis = 1000
 export async function confirmMetadata(
   quorum: Pick<NodeQuorum, 'decide' | 'image'>,
   timeoutMs: Millis,
+  origin?: ChangeOrigin,
 ): Promise<boolean> {
   // Controllers of all releases accept this empty change.
-  const { endOffset } = await quorum.decide({ kind: 'deleteTopics', topicIds: [] }, timeoutMs)
+  const { endOffset } = await quorum.decide({ kind: 'deleteTopics', topicIds: [] }, timeoutMs, origin)
   return quorum.image.endOffset >= endOffset
 }
 
@@ -77,6 +80,7 @@ export class MetadataBarrier {
   #running: Promise<void> | undefined
   #next: Promise<void> | undefined
   #bypassUntil: Millis = -Infinity
+  #reportAt: Millis = -Infinity
 
   constructor(nodeId: NodeId, deps: BarrierDeps) {
     this.#nodeId = nodeId
@@ -104,8 +108,11 @@ export class MetadataBarrier {
    */
   catchUp(): Promise<void> | undefined {
     const { leader } = this.#deps.quorum
-    if (leader === undefined || leader === this.#nodeId || this.#deps.isCutOff?.() === true) return undefined
+    if (leader === this.#nodeId) return undefined
+    const isAlone = leader === undefined || this.#deps.isCutOff?.() === true
     const isBypassed = this.#deps.clock.monotonic() < this.#bypassUntil
+    if (isAlone || isBypassed) this.#reportUnconfirmed()
+    if (isAlone) return undefined
     if (this.#running === undefined) {
       const attempt = this.#start()
       return isBypassed ? undefined : attempt
@@ -130,9 +137,18 @@ export class MetadataBarrier {
       throw new ApiError(failure, `node ${this.#nodeId} has not caught up with the active controller`)
   }
 
+  #reportUnconfirmed(): void {
+    markReached('a broker describes unconfirmed metadata')
+    const { clock, logger } = this.#deps
+    if (clock.monotonic() < this.#reportAt) return
+    this.#reportAt = clock.monotonic() + reportIntervalMs
+    logger.warn({}, 'the active controller has not confirmed the metadata of this broker: responses may be stale')
+  }
+
   #start(): Promise<void> {
     return (this.#running = this.#attempt().then((isInTime) => {
       this.#running = undefined
+      if (!isInTime) this.#reportUnconfirmed()
       this.#bypassUntil = isInTime ? -Infinity : this.#deps.clock.monotonic() + bypassMs
     }))
   }

@@ -1,12 +1,19 @@
 /** The messages with which a broker relays requests. An encoded request and its response travel as attachments. */
-import { bool, message, oneOf, sint32, sint64, text, uint32, wordOf } from '../../../common/message.ts'
+import { bool, message, oneOf, optional, sint32, sint64, text, uint32, wordOf } from '../../../common/message.ts'
 import { messageCodec } from '../../rpc/message-codec.ts'
 
 /** The limit for each kind of request, so that a storm of clients does not displace Raft on the same connection. */
 export const maxInFlight = 32
 
 /** A Kafka request, and the client as the sender has authenticated it. */
-const client = message({ principal: [1, text], host: [2, text], listener: [3, text], remote: [4, text] })
+const client = message({
+  principal: [1, text],
+  host: [2, text],
+  listener: [3, text],
+  remote: [4, text],
+  /** Set if the sender had no lease at the login. The receiver must have the same credentials for the user. */
+  credentialVersion: [5, optional(text)],
+})
 
 /** A request to the active controller, and the node that has made it. */
 const change = message({

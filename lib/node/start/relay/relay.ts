@@ -27,10 +27,11 @@ export class Relay {
   forClients(peer: NodeId): RelayRequest {
     return (frame, connection) =>
       this.#slots.run(async () => {
-        const { principal, host, listener, remote, signal } = connection
-        if (signal.aborted) return 'close'
+        const { principal, host, listener, remote, signal, login } = connection
+        if (signal.aborted || connection.isAbandoned?.() === true) return 'close'
         markReached('a broker relays a request', peer)
-        const header = requestCodec.encode({ origin: { kind: 'client', principal, host, listener, remote } })
+        const client = { principal, host, listener, remote, credentialVersion: login?.credentialVersion }
+        const header = requestCodec.encode({ origin: { kind: 'client', ...client } })
         try {
           const response = await this.#askNode(peer, { header, attachments: [Buffer.from(frame)] }, timeoutMs)
           const { pauseMs } = responseCodec.decode(response.header)

@@ -7,6 +7,7 @@ import type { Payload, Peers } from '../../rpc/types.ts'
 import type { ConnectionContext, Dispatcher, Reply } from '../../server/network/dispatch.ts'
 import type { OffsetLookups } from './offset-lookups.ts'
 import { requestCodec, responseCodec } from './relay-codec.ts'
+import type { UnconfirmedLogin } from '../../server/network/stale-requests.ts'
 
 interface RelayedDeps {
   readonly nodeId: NodeId
@@ -15,7 +16,7 @@ interface RelayedDeps {
   readonly turns: Turns
 }
 
-type Client = Pick<ConnectionContext, 'principal' | 'host' | 'listener' | 'remote'>
+type Client = Pick<ConnectionContext, 'principal' | 'host' | 'listener' | 'remote'> & UnconfirmedLogin
 
 /** The handler of the `relay` service. */
 export class RelayedRequests {
@@ -46,12 +47,13 @@ export class RelayedRequests {
     return { header: Buffer.from(response.header), attachments: [Buffer.concat(response.attachments)] }
   }
 
-  async #serve(client: Client, frame: Buffer): Promise<Payload> {
+  async #serve({ credentialVersion, ...client }: Client, frame: Buffer): Promise<Payload> {
     await this.#deps.turns.next('relayed requests')
     let pauseMs: Millis = 0
     const finished = new AbortController()
     const dispatched = this.dispatcher?.dispatch(frame, {
       ...client,
+      login: { credentialVersion },
       isRelayed: true,
       openedAt: Infinity,
       signal: finished.signal,

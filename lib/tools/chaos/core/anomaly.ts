@@ -17,6 +17,7 @@ export const anomalyKinds = {
   torn: 'a transaction that is only partly visible',
   aborted: 'read, but its transaction was not committed',
   sequence: 'the brokers lost the sequence number of a producer',
+  admin: 'a result of an admin call that no order of the calls explains',
   stalled: 'a partition that made no progress although its replicas were healthy',
   outage: 'a client that made no progress for longer than --max-outage',
 } as const

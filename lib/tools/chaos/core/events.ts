@@ -5,6 +5,7 @@
 import type { LeaderEpoch, Millis, NodeId, Offset, Timestamp } from '../../../common/ids.ts'
 import { integerFrom, isNumber, isText, isTruth, listOf, parseShaped, type Shape } from './event-shape.ts'
 import { type MixedEvent, mixedShapes } from './mixed/events.ts'
+import { type AdminEvent, adminShape } from './admin/operations.ts'
 
 /** The start of a run, with the parameters needed to repeat it. */
 export interface BegunEvent {
@@ -222,6 +223,7 @@ export type ChaosEvent =
   | HealedEvent
   | TroubleEvent
   | MixedEvent
+  | AdminEvent
   | EndedEvent
 
 /** The name of the reader that reads everything at the end of a run. */
@@ -327,6 +329,7 @@ const shapes: Readonly<Record<ChaosEvent['e'], Shape>> = {
   view: { t: isNumber, broker: isNumber, partition, leader: isNumber, epoch: isNumber, isr: listOf(isNumber) },
   ...faultShapes,
   ...mixedShapes,
+  admin: adminShape,
   ended: {
     t: isNumber,
     reason: (value) => value === 'complete' || value === 'interrupted',

@@ -10,6 +10,8 @@ import type { MixedReport } from './mixed/events.ts'
 import { activityOf, Outages } from './outages.ts'
 import { PartitionChecker } from './partition-checker.ts'
 import { TransactionChecker, type TransactionCounts } from './transaction-checker.ts'
+import { checkAdministration } from './admin/linearizability.ts'
+import { type AdminOperation, describeOperation } from './admin/operations.ts'
 
 /** The result of a run. */
 export interface Verdict {
@@ -55,6 +57,8 @@ export class HistoryChecker {
   readonly #downtime = new Downtime()
   readonly #counts = { sent: 0, acknowledged: 0, unknown: 0, refused: 0, read: 0, kept: 0 }
   readonly #mixed: MixedReport = { total: null, windows: [], catchUps: [] }
+  /** The line of each admin call. */
+  readonly #calls = new Map<AdminOperation, number>()
   #outages: Outages | undefined
   #begun: BegunEvent | undefined
   #ended: EndedEvent | undefined
@@ -116,10 +120,9 @@ export class HistoryChecker {
       case 'view':
         return this.#partition(event.partition).view(event, line)
       case 'ended':
-        this.#ended = event
-        for (const [partition, end] of event.ends.entries())
-          if (end !== null) this.#counts.kept += this.#partition(partition).finish(end[0], end[1], line)
-        return
+        return this.#finish(event, line)
+      case 'admin':
+        return void this.#calls.set(event.operation, line)
       case 'anomaly':
         return this.#addAnomaly(event.anomaly, line)
       case 'caughtUp':
@@ -169,6 +172,17 @@ export class HistoryChecker {
       longestMs: this.#downtime.longestMs,
       ended,
       lastMs: this.#lastMs,
+    }
+  }
+
+  #finish(event: EndedEvent, line: number): void {
+    this.#ended = event
+    for (const [partition, end] of event.ends.entries())
+      if (end !== null) this.#counts.kept += this.#partition(partition).finish(end[0], end[1], line)
+    for (const { kind, operation } of checkAdministration([...this.#calls.keys()])) {
+      const text = `${kind}: ${describeOperation(operation)}`
+      const anomaly = { kind: 'admin', topic: operation.name, partition: -1, offset: -1, text } as const
+      this.#addAnomaly(anomaly, this.#calls.get(operation) ?? line)
     }
   }
 

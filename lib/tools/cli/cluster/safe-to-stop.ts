@@ -18,14 +18,21 @@ const pollMs = 500
 export async function clusterSafeToStop(id: number, flags: SafeToStopFlags): Promise<number> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     const deadline = performance.now() + waitLimitMs(flags.wait)
-    let verdict = await currentVerdict(cluster, id, timeoutMs)
+    // A controller that is not a voter is listed only while it responds, so an unknown node may just be paused.
+    const nextVerdict = (): Promise<StopVerdict> =>
+      cluster.retry(
+        Math.min(timeoutMs, deadline - performance.now()),
+        () => currentVerdict(cluster, id, timeoutMs),
+        (error) => error instanceof Failure && error.exitCode === exit.notFound,
+      )
+    let verdict = await nextVerdict()
     let shown: string | undefined
     while (verdict.reasons.length > 0 && performance.now() < deadline) {
       const text = verdict.reasons.join(' ')
       if (text !== shown) say(`Waiting. ${text}`)
       shown = text
       await cluster.delay(pollMs)
-      verdict = await currentVerdict(cluster, id, timeoutMs)
+      verdict = await nextVerdict()
     }
     const safe = verdict.reasons.length === 0
     if (flags.json === true) printJson({ node: id, safe, ...verdict })
@@ -49,7 +56,7 @@ export async function currentVerdict(cluster: Cluster, id: number, timeoutMs: nu
   if (!known.has(id))
     throw new Failure(
       exit.notFound,
-      `node ${id} does not exist. Nodes: ${[...known].sort((a, b) => a - b).join(', ')}.`,
+      `node ${id} does not exist. Nodes: ${[...known].sort((a, b) => a - b).join(', ')}.\n  A controller that is not a voter is listed only while it responds.`,
     )
   const { topics } = await cluster.retry(timeoutMs, () => cluster.metadata(null))
   return stopVerdict(id, {

@@ -110,7 +110,7 @@ export class AutoCreation {
   }
 
   #topic(name: string): Omit<TopicToCreate, 'topicId'> {
-    const { config, quorum } = this.#services
+    const { config, quorum, logger } = this.#services
     if (!isManagedTopic(name)) {
       const broker = effectiveBrokerConfig(brokerLayers(quorum.image.configs, -1, config))
       const configs = isCreatedForDeadLetters(name, quorum.image, broker)
@@ -118,9 +118,15 @@ export class AutoCreation {
         : []
       return { name, ...topicDefaults(config), assignments: [], configs }
     }
+    const replicas = this.#replicasOf(name)
+    if (replicas < replicasOf(name, config, quorum.image.voters.voters.length))
+      logger.warn(
+        { topic: name, replicas },
+        'creating an internal topic with fewer replicas until more brokers register',
+      )
     return {
       name,
-      replicationFactor: this.#replicasOf(name),
+      replicationFactor: replicas,
       assignments: [],
       ...initialSettings(name, config),
     }

@@ -97,6 +97,7 @@ type ChangesOrError = readonly ConfigChange[] | { readonly error: ErrorName; rea
 /** Alters the configs of resources. A resource for which `changesOf` returns an error does not reach the controller. */
 export async function alterResources<R extends NamedResource>(
   { quorum }: Services,
+  context: RequestContext,
   resources: readonly R[],
   changesOf: (resource: R) => ChangesOrError,
   options: { readonly replace: boolean; readonly validateOnly: boolean },
@@ -111,7 +112,11 @@ export async function alterResources<R extends NamedResource>(
     else accepted.push({ resourceType, resourceName: resource.resourceName, changes })
   }
   if (accepted.length === 0) return rejected
-  const done = await quorum.request({ kind: 'alterConfigs', resources: accepted, ...options }, controllerTimeoutMs)
+  const done = await quorum.request(
+    { kind: 'alterConfigs', resources: accepted, ...options },
+    controllerTimeoutMs,
+    context,
+  )
   const responses = done.resources.map(({ resourceType, resourceName, failed }) => {
     const resource = { resourceType: resourceTypeCode[resourceType], resourceName }
     if (failed !== undefined) return resourceFailure(resource, failed.error, failed.message)

@@ -10,7 +10,7 @@ import type { FindCredential, FoundCredential } from './credentials.ts'
 import { rejected, type SaslExchange } from './exchange.ts'
 
 /** The state against which the client's final message is verified. */
-interface Challenge extends FoundCredential {
+interface Challenge {
   readonly user: string
   readonly clientFirst: string
   readonly serverFirst: string
@@ -21,14 +21,15 @@ export function scramExchange(mechanism: ScramMechanism, find: FindCredential, s
   let challenge: Challenge | undefined
   return (message) => {
     const text = message.toString('utf8')
-    if (challenge !== undefined) return finish(mechanism, challenge, text)
+    // The password may have changed since the challenge.
+    if (challenge !== undefined) return finish(mechanism, { ...challenge, ...find(challenge.user, mechanism) }, text)
     const first = parseClientFirst(text)
     if (first === undefined || !isAcceptable(first)) return rejected(first?.user, 'invalid first message')
     const lookup = find(first.user, mechanism)
     const salt = Buffer.from(lookup.credential.salt, 'base64')
     const { iterations } = lookup.credential
     const serverFirst = serverFirstMessage({ nonce: first.nonce + serverNonce, salt, iterations })
-    challenge = { ...lookup, user: first.user, clientFirst: text, serverFirst }
+    challenge = { user: first.user, clientFirst: text, serverFirst }
     return { kind: 'continue', message: Buffer.from(serverFirst) }
   }
 }
@@ -37,7 +38,11 @@ export function scramExchange(mechanism: ScramMechanism, find: FindCredential, s
 const isAcceptable = ({ user, authorizationId, extensions }: ClientFirst): boolean =>
   (authorizationId === undefined || authorizationId === user) && !extensions.includes('tokenauth=true')
 
-function finish(mechanism: ScramMechanism, challenge: Challenge, clientFinal: string): ReturnType<SaslExchange> {
+function finish(
+  mechanism: ScramMechanism,
+  challenge: Challenge & FoundCredential,
+  clientFinal: string,
+): ReturnType<SaslExchange> {
   const { user, credential, exists, clientFirst, serverFirst } = challenge
   const keys = {
     storedKey: Buffer.from(credential.storedKey, 'base64'),
