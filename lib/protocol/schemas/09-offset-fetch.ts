@@ -1,5 +1,6 @@
 /** OffsetFetch (9), versions 1–10. Version 8 adds batching of groups, and version 10 uses topic ids. */
 import { api, array, bool, int16, int32, int64, listOf, string, uuid } from '../schema.ts'
+import { firstOwnTag } from './share-fields.ts'
 
 export const offsetFetch = api(9, 'OffsetFetch', '1-10', '6+', {
   request: {
@@ -27,6 +28,8 @@ export const offsetFetch = api(9, 'OffsetFetch', '1-10', '6+', {
       ),
     }),
     requireStable: bool('7+', { default: false }),
+    /** Requests `hiddenTopics`, a Samsa extension. Other clients never see these tagged fields. */
+    includeHidden: bool('8+', { tag: firstOwnTag }),
   },
   response: {
     throttleTimeMs: int32('3+'),
@@ -55,6 +58,8 @@ export const offsetFetch = api(9, 'OffsetFetch', '1-10', '6+', {
         }),
       }),
       errorCode: int16('8+', { default: 0 }),
+      /** The number of the group's topics that the client may not describe. */
+      hiddenTopics: int32('8+', { default: 0, tag: firstOwnTag }),
     }),
   },
 })

@@ -29,6 +29,8 @@ export const describeShareGroupOffsets = api(90, 'DescribeShareGroupOffsets', '0
         }),
       }),
       ...errorFields,
+      /** The number of the group's topics that the client may not describe. */
+      hiddenTopics: int32('0+', { default: 0, tag: firstOwnTag }),
     }),
   },
 })

@@ -37,7 +37,7 @@ export function offsetFetchApi(services: Services): ApiHandler {
     schema: offsetFetch,
     async handle(request, context) {
       const groups = await mapInSlices(services.turns, offsetFetch, toGroupRequests(request, context), (group) =>
-        fetchOffsets(services, group, request.requireStable, context),
+        fetchOffsets(services, group, request, context),
       )
       return buildResponse(groups, context)
     },
@@ -70,7 +70,7 @@ function buildResponse(groups: readonly GroupResponse[], { apiVersion }: Request
 async function fetchOffsets(
   { broker, quorum, random }: Services,
   group: GroupRequest,
-  requireStable: boolean,
+  { requireStable, includeHidden }: Request,
   context: RequestContext,
 ): Promise<GroupResponse> {
   const { groupId, memberId, memberEpoch } = group
@@ -82,7 +82,16 @@ async function fetchOffsets(
       const fetch = { kind: 'offsetFetch', groupId, memberId, memberEpoch, topics, requireStable } as const
       const fetched = await broker.groups.handle('offsetFetch', fetch, callerOf(context, random), context.signal)
       if (fetched.error !== 'NONE') return failure(group, fetched.error, context)
-      return { groupId, topics: [...topicResponses(fetched, quorum.image, context), ...unknown], errorCode: 0 }
+      // A request for all topics has not been authorized per topic yet.
+      const visible = fetched.topics.filter(({ topic: name }) =>
+        authorize(context, 'describe', { type: 'topic', name }),
+      )
+      const response = {
+        groupId,
+        topics: [...topicResponses(visible, quorum.image, context), ...unknown],
+        errorCode: 0,
+      }
+      return includeHidden ? { ...response, hiddenTopics: fetched.topics.length - visible.length } : response
     },
     ({ error }) => failure(group, error, context),
   )
@@ -114,7 +123,7 @@ function resolveTopics({ topics }: GroupRequest, image: MetadataImage, context: 
 
 /** Converts the fetched offsets. Versions with topic ids cannot return the offsets of deleted topics. */
 function topicResponses(
-  { topics }: OffsetFetchResponse,
+  topics: OffsetFetchResponse['topics'],
   image: MetadataImage,
   context: RequestContext,
 ): TopicResponse[] {
@@ -122,8 +131,6 @@ function topicResponses(
   return topics.flatMap(({ topic, partitions }) => {
     const topicId = image.topicsByName.get(topic)?.topicId
     if (apiVersion >= firstVersionWithTopicIds && topicId === undefined) return []
-    // A request for all topics has not been authorized per topic yet.
-    if (!authorize(context, 'describe', { type: 'topic', name: topic })) return []
     const responses = partitions.map(({ partition, offset, leaderEpoch, metadata, error }) => ({
       partitionIndex: partition,
       committedOffset: offset,

@@ -3,20 +3,24 @@
  *
  * v1: the request has an endpoint type (KIP-919). Only brokers can be described.
  * v2: fenced brokers are included on request.
+ *
+ * With Samsa's tagged field `includeHidden`, the response also counts the partitions that ACLs hide from the client.
  */
 import { ApiError, errorCode } from '../../../common/errors.ts'
 import { describeCluster } from '../../../protocol/schemas/60-describe-cluster.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
-import { authorizedOperations, clusterResource, operationsOmitted } from '../security/authorization.ts'
+import { authorizedOperations, clusterResource, operationsOmitted, authorize } from '../security/authorization.ts'
 import { controllerOf, endpointOf } from './shared/topics.ts'
+import { summarizeHidden } from './shared/hidden-topics.ts'
 
 const brokers = 1
 const controllers = 2
 
-export function describeClusterApi({ quorum, nodeId, clusterId, isCutOff }: Services): ApiHandler {
+export function describeClusterApi(services: Services): ApiHandler {
+  const { quorum, nodeId, clusterId, isCutOff, turns } = services
   return defineApi({
     schema: describeCluster,
-    handle(request, context) {
+    async handle(request, context) {
       if (request.endpointType === controllers) {
         throw new ApiError('MISMATCHED_ENDPOINT_TYPE', 'The request was sent to a broker, but asks for controllers.')
       }
@@ -25,7 +29,7 @@ export function describeClusterApi({ quorum, nodeId, clusterId, isCutOff }: Serv
       const shown = [...quorum.image.brokers.values()]
         .filter(({ fenced }) => !fenced || request.includeFencedBrokers)
         .sort((a, b) => a.brokerId - b.brokerId)
-      return {
+      const response = {
         errorCode: 0,
         clusterId,
         controllerId: controllerOf({ quorum, nodeId, isCutOff }),
@@ -46,6 +50,8 @@ export function describeClusterApi({ quorum, nodeId, clusterId, isCutOff }: Serv
           ? authorizedOperations(context, clusterResource)
           : operationsOmitted,
       }
+      if (!request.includeHidden || !authorize(context, 'describe', clusterResource)) return response
+      return { ...response, hidden: [await turns.complete(describeCluster.name, summarizeHidden(services, context))] }
     },
     errorResponse: (_request, error, errorMessage) => ({
       errorCode: errorCode(error),

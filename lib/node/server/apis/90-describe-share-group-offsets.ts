@@ -58,11 +58,9 @@ async function describeGroup(
       partitions.map((partition) => partitionKey({ topicId, partition })),
     ),
   )
+  const all = withNames(statePartitions, quorum.image)
   const requested: readonly { readonly topicName: string; readonly partitions: readonly number[] }[] =
-    topics ??
-    withNames(statePartitions, quorum.image).filter(({ topicName: name }) =>
-      authorize(context, 'describe', { type: 'topic', name }),
-    )
+    topics ?? all.filter(({ topicName: name }) => authorize(context, 'describe', { type: 'topic', name }))
   const topicIds: TopicId[] = []
   const responses = await respondInSlices(turns, describeShareGroupOffsets, requested, ({ topicName, partitions }) => {
     const { found: topic, error: topicError } = findTopic(
@@ -100,7 +98,8 @@ async function describeGroup(
     topicId: topicIds[index] ?? zeroUuid,
     partitions: responses[index] ?? [],
   }))
-  return { groupId, topics: described, errorCode: 0 }
+  const hiddenTopics = includeCounts && topics === null ? all.length - requested.length : 0
+  return { groupId, topics: described, errorCode: 0, hiddenTopics }
 }
 
 /** The reason for a failure may quote the record, so only clients that may read the topic receive it. */
