@@ -129,6 +129,6 @@ function partitionVerdict(nodeId: NodeId, { partitions, liveNodes }: ClusterSnap
 /** Formats partitions as `5 partitions (a/0, a/1, a/2 and 2 more)`, or as `5 partitions` if they have no names. */
 function partitionCount(partitions: readonly ReplicatedPartition[]): string {
   const names = partitions.slice(0, maxNames).flatMap(({ name }) => name ?? [])
-  const more = partitions.length > maxNames ? [`${partitions.length - maxNames} more`] : []
+  const more = partitions.length > names.length ? [`${partitions.length - names.length} more`] : []
   return `${plural(partitions.length, 'partition')}${names.length === 0 ? '' : ` (${enumeration([...names, ...more])})`}`
 }

@@ -141,6 +141,7 @@ Records use message format v2, either uncompressed or compressed with gzip, snap
 ## Samsa extensions
 
 Only Samsa's own tools and client send these requests, and ApiVersions does not advertise them.
+They also use tagged fields of DescribeCluster, OffsetFetch and DescribeShareGroupOffsets to [count hidden topics](command-conventions.md#incomplete-views).
 
 | Key | API | Versions | Description |
 |---:|---|---|---|

@@ -102,6 +102,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   ],
   'lib/sql': ['lib/common', 'lib/schema/decimal.ts'],
   'lib/tools/common': [
+    'lib/io/concurrency.ts',
     'lib/common',
     'lib/config',
     'lib/schema',

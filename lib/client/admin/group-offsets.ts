@@ -61,7 +61,7 @@ export async function fetchOffsets(
   timeoutMs: Millis,
   member?: Membership,
 ): Promise<readonly CommittedOffset[]> {
-  const offsets = await requestOffsets(coordinator, { partitions, member, requireStable: true }, timeoutMs)
+  const { offsets } = await requestOffsets(coordinator, { partitions, member, requireStable: true }, timeoutMs)
   return offsets.flatMap(({ errorCode, ...entry }) => (entry.offset < 0 ? [] : [entry]))
 }
 
@@ -70,8 +70,24 @@ export async function committedOffsets(
   coordinator: GroupCoordinator,
   timeoutMs: Millis,
 ): Promise<readonly CommittedOffset[]> {
-  const offsets = await requestOffsets(coordinator, { partitions: null, requireStable: false }, timeoutMs)
-  return offsets.flatMap(({ errorCode, ...entry }) => (entry.offset < 0 ? [] : [entry]))
+  return (await viewOffsets(coordinator, timeoutMs)).committed
+}
+
+/** The committed offsets of a group that the user may see. */
+export interface OffsetsView {
+  readonly committed: readonly CommittedOffset[]
+  /** The number of further topics with offsets. Apache Kafka and earlier releases do not count them. */
+  readonly hiddenTopics: number
+}
+
+/** Like `committedOffsets`, but also counts the hidden topics. */
+export async function viewOffsets(coordinator: GroupCoordinator, timeoutMs: Millis): Promise<OffsetsView> {
+  const { offsets, hiddenTopics } = await requestOffsets(
+    coordinator,
+    { partitions: null, requireStable: false },
+    timeoutMs,
+  )
+  return { committed: offsets.flatMap(({ errorCode, ...entry }) => (entry.offset < 0 ? [] : [entry])), hiddenTopics }
 }
 
 /**
@@ -84,7 +100,7 @@ export async function unstablePartitions(
   timeoutMs: Millis,
 ): Promise<readonly NamedPartition[]> {
   const ignores = [unstable]
-  const offsets = await requestOffsets(coordinator, { partitions, requireStable: true, ignores }, timeoutMs)
+  const { offsets } = await requestOffsets(coordinator, { partitions, requireStable: true, ignores }, timeoutMs)
   return offsets.flatMap(({ topic, partition, errorCode }) =>
     errorName(errorCode) === unstable ? [{ topic, partition }] : [],
   )
@@ -105,7 +121,7 @@ async function requestOffsets(
   coordinator: GroupCoordinator,
   { partitions, member, requireStable, ignores = [] }: OffsetFetchOptions,
   timeoutMs: Millis,
-): Promise<readonly (CommittedOffset & { readonly errorCode: number })[]> {
+): Promise<{ readonly offsets: ReturnType<typeof fetchedOffsets>; readonly hiddenTopics: number }> {
   const { groupId } = coordinator
   const topics =
     partitions === null
@@ -119,7 +135,13 @@ async function requestOffsets(
   const response = await coordinator.requestWithRetry(
     {
       api: offsetFetchApi,
-      input: { groupId, topics, groups: [{ groupId, topics, ...identity }], requireStable },
+      input: {
+        groupId,
+        topics,
+        groups: [{ groupId, topics, ...identity }],
+        requireStable,
+        includeHidden: topics === null,
+      },
       maxVersion: offsetsByName,
       // Other partition-level errors fail the request: the coordinator is loading, or a transaction is pending.
       errorOf: ({ errorCode, groups, topics: plain }) => {
@@ -135,7 +157,11 @@ async function requestOffsets(
     },
     timeoutMs,
   )
-  return fetchedOffsets([...response.topics, ...(response.groups[0]?.topics ?? [])])
+  const [group] = response.groups
+  return {
+    offsets: fetchedOffsets([...response.topics, ...(group?.topics ?? [])]),
+    hiddenTopics: group?.hiddenTopics ?? 0,
+  }
 }
 
 type FetchedTopics = ResponseOf<typeof offsetFetchApi>['topics']

@@ -28,12 +28,14 @@ export async function lagReasons(
   groups: readonly GroupLag[],
 ): Promise<ReadonlyMap<string, readonly LagReason[]>> {
   const isRemarkable = ({ lag, activity }: PartitionLag): boolean => lag !== 0 || Boolean(activity?.deadLetterProblem)
-  const lagging = groups.filter(({ partitions }) => partitions.length === 0 || partitions.some(isRemarkable))
+  const lagging = groups.filter(
+    ({ partitions, hiddenTopics }) => hiddenTopics > 0 || partitions.length === 0 || partitions.some(isRemarkable),
+  )
   if (lagging.length === 0) return new Map()
   const open = await openOffsetTransactions(cluster, maxWaitMs).catch(() => [])
   const missing = await missingTopics(cluster, lagging).catch(() => new Set<string>())
   const reasonsByGroup = new Map<string, readonly LagReason[]>()
-  for (const { group, partitions } of lagging) {
+  for (const { group, partitions, hiddenTopics } of lagging) {
     const unread = partitions.filter(({ lag }) => lag !== 0)
     const isShare = group.type === 'share'
     const notStarted = isShare ? 'the group has no start offset yet' : 'nothing is committed yet'
@@ -41,6 +43,9 @@ export async function lagReasons(
       ? undefined
       : await heldOffsets(cluster, open, group.groupId, unread, maxWaitMs).catch(() => undefined)
     const reasons = [
+      ...(hiddenTopics > 0
+        ? [{ partitions: [], text: `ACLs hide ${plural(hiddenTopics, 'topic')} of the group` }]
+        : []),
       ...deadLetterReasons(partitions),
       ...transactionReasons(held, unread, cluster.deps.clock.now()),
       ...otherReasons(held, unread, missing, notStarted),

@@ -11,12 +11,14 @@ import { completeInSlices } from '../../io/shared-loop.ts'
 import type { Outcome } from './changes.ts'
 import type { Cluster } from '../cluster.ts'
 import { GroupCoordinator } from '../group-coordinator.ts'
-import { committedOffsets, type PartitionBounds, partitionBounds } from './group-offsets.ts'
+import { type PartitionBounds, partitionBounds, viewOffsets } from './group-offsets.ts'
 import { type NamedPartition, partitionKey } from '../topic-partition.ts'
 import { describeGroup, eachGroup, type GroupDescription, type GroupMember } from './groups.ts'
 import { type GroupState, readManyGroups } from './many-groups.ts'
 import { ReadableEnds, type UnreadRange } from './readable-ends.ts'
-import { describeShareOffsets, type ShareOffsets } from './share-groups.ts'
+import { type ShareOffsets, viewShareOffsets } from './share-groups.ts'
+import type { Gap } from './views.ts'
+import { plural } from '../../common/quantities.ts'
 
 /** The lag of a group in one partition. */
 export interface PartitionLag extends PartitionBounds {
@@ -37,6 +39,8 @@ export interface GroupLag {
   readonly group: GroupDescription
   /** Sorted by topic and partition. */
   readonly partitions: readonly PartitionLag[]
+  /** The number of further topics with offsets, which the user may not describe. */
+  readonly hiddenTopics: number
 }
 
 /** A short timeout, because the result is still useful without the offsets from one leader. */
@@ -55,9 +59,11 @@ export async function groupLags(
   const { deps } = cluster
   const many = await readManyGroups(cluster, groupIds)
   const states = await eachGroup(groupIds, async (groupId) => {
-    const { group, committed } = many.get(groupId) ?? (await readGroup(cluster, groupId, timeoutMs))
-    const shared = group.type === 'share' ? await describeShareOffsets(cluster, groupId, timeoutMs) : []
-    return { group, committed, shared }
+    const state = many.get(groupId) ?? (await readGroup(cluster, groupId, timeoutMs))
+    return {
+      ...state,
+      ...(state.group.type === 'share' ? await viewShareOffsets(cluster, groupId, timeoutMs) : { shared: [] }),
+    }
   })
   const groups = states.flatMap(({ result }) => result ?? [])
   const all = await completeInSlices(deps, partitionsOf(groups))
@@ -90,12 +96,34 @@ export async function groupLag(
 
 async function readGroup(cluster: Cluster, groupId: string, timeoutMs: Millis): Promise<GroupState> {
   const group = await describeGroup(cluster, groupId, timeoutMs)
-  if (group.type === 'share') return { group, committed: [] }
-  return { group, committed: await committedOffsets(new GroupCoordinator(cluster, groupId), timeoutMs) }
+  if (group.type === 'share') return { group, committed: [], hiddenTopics: 0 }
+  return { group, ...(await viewOffsets(new GroupCoordinator(cluster, groupId), timeoutMs)) }
 }
 
-/** Returns the sum of all known lags, or null if none is known. */
-export function totalLag(partitions: readonly { readonly lag: number | null }[]): number | null {
+/** Whether the lag could not be read. A partition in which nothing is committed has no lag that could be read. */
+export function isLagUnknown({ lag, end, committed }: PartitionLag): boolean {
+  return lag === null && (end === null || committed !== null)
+}
+
+/** Returns the gap in a group's list of partitions. */
+export function gapInLag({ hiddenTopics }: GroupLag): Gap | undefined {
+  return hiddenTopics > 0
+    ? { kind: 'hidden', message: `ACLs hide ${plural(hiddenTopics, 'topic')} of the group from this user.` }
+    : undefined
+}
+
+/** Returns the total lag of a group, or null if a part of it is unknown or hidden, or if nothing is committed. */
+export function lagOfGroup({ partitions, hiddenTopics }: Omit<GroupLag, 'group'>): number | null {
+  return hiddenTopics > 0 ? null : totalLag(partitions)
+}
+
+/** Returns the total lag of some partitions, or null if a part of it is unknown, or if nothing is committed. */
+export function totalLag(partitions: readonly PartitionLag[]): number | null {
+  return partitions.some(isLagUnknown) ? null : knownLag(partitions)
+}
+
+/** Returns the sum of the known lags, which is only a lower bound, or null if none is known. */
+export function knownLag(partitions: readonly PartitionLag[]): number | null {
   const lags = partitions.flatMap(({ lag }) => (lag === null ? [] : [lag]))
   return lags.length === 0 ? null : lags.reduce((sum, lag) => sum + lag, 0)
 }
@@ -151,7 +179,7 @@ function* lagOf(
   bounds: ReadonlyMap<string, PartitionBounds>,
   readable: ReadonlyMap<string, Offset>,
 ): Steps<GroupLag> {
-  const { group } = state
+  const { group, hiddenTopics } = state
   const readers = new Map<string, GroupMember>()
   for (const member of group.members)
     yield* forEachStep(assignedTo(member), (partition) => readers.set(partitionKey(partition), member))
@@ -160,6 +188,7 @@ function* lagOf(
   const partitions = (yield* partitionsOf([state])).sort(byPartition)
   return {
     group,
+    hiddenTopics,
     partitions: yield* mapSteps(partitions, (partition): PartitionLag => {
       const key = partitionKey(partition)
       const { start = null, end = null } = bounds.get(key) ?? {}

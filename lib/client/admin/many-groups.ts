@@ -9,13 +9,12 @@ import { consumerGroupDescribe } from '../../protocol/schemas/69-consumer-group-
 import type { Cluster } from '../cluster.ts'
 import type { Connection } from '../connection.ts'
 import { withTimeLimit } from '../time-limit.ts'
-import { type CommittedOffset, fetchedOffsets } from './group-offsets.ts'
+import { fetchedOffsets, type OffsetsView } from './group-offsets.ts'
 import { classicDescription, consumerDescription, type GroupDescription } from './groups.ts'
 
 /** A group with its committed offsets. */
-export interface GroupState {
+export interface GroupState extends OffsetsView {
   readonly group: GroupDescription
-  readonly committed: readonly CommittedOffset[]
 }
 
 /** The first API versions that accept multiple groups in one request. */
@@ -74,8 +73,8 @@ async function readFrom(
     const ids = groupIds.slice(start, start + groupsPerRequest)
     const [descriptions, offsets] = await Promise.all([describe(connection, coordinator, ids), fetch(connection, ids)])
     for (const id of ids) {
-      const [group, committed] = [descriptions.get(id), offsets.get(id)]
-      if (group !== undefined && committed !== undefined) states.set(id, { group, committed })
+      const [group, view] = [descriptions.get(id), offsets.get(id)]
+      if (group !== undefined && view !== undefined) states.set(id, { group, ...view })
     }
   }
 }
@@ -101,24 +100,21 @@ async function describe(
   return descriptions
 }
 
-async function fetch(
-  connection: Connection,
-  groupIds: readonly string[],
-): Promise<ReadonlyMap<string, readonly CommittedOffset[]>> {
+async function fetch(connection: Connection, groupIds: readonly string[]): Promise<ReadonlyMap<string, OffsetsView>> {
   const { groups } = await connection.request(
     offsetFetch,
-    { groups: groupIds.map((groupId) => ({ groupId, topics: null })), requireStable: false },
+    { groups: groupIds.map((groupId) => ({ groupId, topics: null })), requireStable: false, includeHidden: true },
     { maxVersion: offsetsByName },
   )
-  const offsetsByGroup = new Map<string, readonly CommittedOffset[]>()
-  for (const { groupId, errorCode, topics } of groups) {
+  const offsetsByGroup = new Map<string, OffsetsView>()
+  for (const { groupId, errorCode, topics, hiddenTopics } of groups) {
     const offsets = fetchedOffsets(topics)
     const isWhole = errorCode === 0 && offsets.every((offset) => ignored.has(errorName(offset.errorCode)))
     if (isWhole)
-      offsetsByGroup.set(
-        groupId,
-        offsets.flatMap(({ errorCode: _, ...entry }) => (entry.offset < 0 ? [] : [entry])),
-      )
+      offsetsByGroup.set(groupId, {
+        hiddenTopics,
+        committed: offsets.flatMap(({ errorCode: _, ...entry }) => (entry.offset < 0 ? [] : [entry])),
+      })
   }
   return offsetsByGroup
 }

@@ -6,7 +6,7 @@ import { KafkaError } from '../errors.ts'
 import { GroupCoordinator } from '../group-coordinator.ts'
 import { type CommittedOffset, committedOffsets } from './group-offsets.ts'
 import { type GroupOfKind, groupPositions } from './group-positions.ts'
-import { listGroups } from './groups.ts'
+import { listAllGroups } from './views.ts'
 
 /** The number of groups that are read or written at the same time. */
 export const concurrentGroups = 16
@@ -28,7 +28,7 @@ export async function offsetsByGroup(
   timeoutMs: Millis,
   includesGroup: (groupId: string) => boolean = () => true,
 ): Promise<readonly GroupOffsets[]> {
-  const listed = (await listGroups(cluster, timeoutMs)).filter(({ groupId }) => includesGroup(groupId))
+  const listed = (await listAllGroups(cluster, timeoutMs)).filter(({ groupId }) => includesGroup(groupId))
   const groups: GroupOffsets[] = []
   await forEachLimited(listed, concurrentGroups, async ({ groupId, type, state }) => {
     const group = { groupId, isShare: type === 'share', hasMembers: state !== 'Empty' && state !== 'Dead' }

@@ -36,6 +36,15 @@ export async function describeShareOffsets(
   groupId: string,
   timeoutMs: Millis,
 ): Promise<readonly ShareOffsets[]> {
+  return (await viewShareOffsets(cluster, groupId, timeoutMs)).shared
+}
+
+/** Like `describeShareOffsets`, but also counts the group's topics that ACLs hide. */
+export async function viewShareOffsets(
+  cluster: Cluster,
+  groupId: string,
+  timeoutMs: Millis,
+): Promise<{ readonly shared: readonly ShareOffsets[]; readonly hiddenTopics: number }> {
   const { groups } = await new GroupCoordinator(cluster, groupId).requestWithRetry(
     {
       api: describeShareGroupOffsets,
@@ -50,7 +59,7 @@ export async function describeShareOffsets(
     },
     timeoutMs,
   )
-  return (groups[0]?.topics ?? []).flatMap(({ topicName: topic, partitions }) =>
+  const shared = (groups[0]?.topics ?? []).flatMap(({ topicName: topic, partitions }) =>
     partitions.map(({ partitionIndex: partition, startOffset, lag, deadLettered, discarded, expired, activity }) => ({
       topic,
       partition,
@@ -60,6 +69,7 @@ export async function describeShareOffsets(
       activity: activity[0] ?? null,
     })),
   )
+  return { shared, hiddenTopics: groups[0]?.hiddenTopics ?? 0 }
 }
 
 /** Sets the start offsets of an empty group and resets its delivery counts. A missing group is created. */

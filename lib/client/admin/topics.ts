@@ -12,6 +12,7 @@ import { errorName } from '../../common/errors.ts'
 import { type ConfigEntry, describeTopicsConfigs } from './configs.ts'
 import type { BrokerInfo, Cluster, TopicInfo } from '../cluster.ts'
 import { checkCode, ClientError, responseError } from '../errors.ts'
+import { latestTimestamp, listOffsets } from './offsets.ts'
 
 export interface NewTopic {
   readonly name: string
@@ -215,6 +216,12 @@ export async function describeCluster(cluster: Cluster, timeoutMs: Millis): Prom
 /** Deletes all records of a topic, but keeps its partitions and configs. */
 export async function emptyTopic(cluster: Cluster, topic: string, timeoutMs: Millis): Promise<void> {
   const { partitions } = await cluster.topic(topic)
+  // An offline partition must not leave the topic partly emptied.
+  await listOffsets(
+    cluster,
+    partitions.map(({ partition }) => ({ topic, partition, timestamp: latestTimestamp })),
+    timeoutMs,
+  )
   await Promise.all(partitions.map(({ partition }) => deleteRecords(cluster, topic, partition, -1, timeoutMs)))
 }
 

@@ -4,7 +4,7 @@ import { throwError } from '../admin/changes.ts'
 import { plainConfigs } from '../../common/config-value.ts'
 import { alterConfigs, describeConfigs } from '../admin/configs.ts'
 import { commitOffsets, deleteOffsets, fetchOffsets } from '../admin/group-offsets.ts'
-import { deleteGroups, describeGroup, listGroups } from '../admin/groups.ts'
+import { deleteGroups, describeGroup } from '../admin/groups.ts'
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../admin/offsets.ts'
 import { alterReassignments, listReassignments } from '../admin/reassignments.ts'
 import { createPartitions, createTopics, deleteRecords, deleteTopics, describeCluster } from '../admin/topics.ts'
@@ -27,6 +27,7 @@ import { withTimeLimit } from '../time-limit.ts'
 import { openCluster } from './open-cluster.ts'
 import type { Position, TopicPartition } from './records.ts'
 import { isHiddenTopic } from '../../common/topic-names.ts'
+import { listAllGroups } from '../admin/views.ts'
 
 /** Settings for a new topic. Omitted settings use the cluster's defaults. */
 export interface NewTopic {
@@ -267,9 +268,9 @@ export class Admin implements AsyncDisposable {
     })
   }
 
-  /** Returns the groups that the user may describe, sorted by id. */
+  /** Returns the groups that the user may describe, sorted by id. Throws if a coordinator stays unavailable. */
   listGroups(): Promise<readonly GroupListing[]> {
-    return this.#call(() => listGroups(this.#cluster, this.#timeoutMs))
+    return this.#call(() => listAllGroups(this.#cluster, this.#timeoutMs))
   }
 
   /** Returns a group's state, members and assignments. Throws GROUP_ID_NOT_FOUND if it does not exist. */

@@ -1,5 +1,5 @@
 /** Computes the status of a group. The CLI, the HTTP API and the web UI all show the result of `rateGroup`. */
-import { type GroupLag, type PartitionLag, totalLag } from '../admin/lag.ts'
+import { type GroupLag, type PartitionLag, gapInLag, knownLag } from '../admin/lag.ts'
 import { type Cause, type Finding, formatPartitions } from './finding.ts'
 import { diagnoseShareGroup } from './share-group.ts'
 import type { GroupStatus } from './status-names.ts'
@@ -72,6 +72,8 @@ export function rateGroup(
   const withoutEnd = partitions.filter(({ end }) => end === null)
   if (withoutEnd.length > 0)
     return { status: 'unknown', cause: `No leader reports the end offset of ${formatPartitions(withoutEnd)}.` }
+  const gap = gapInLag(lag)
+  if (gap !== undefined) return { status: 'unknown', cause: gap.message }
   // A consumer that assigns partitions to itself commits offsets without being a member.
   const isCommitting = findings?.every(({ cause }) => !idleCauses.has(cause)) ?? now - progress.advancedAt < toleratedMs
   const isActive = group.members.length > 0 || isCommitting
@@ -79,9 +81,9 @@ export function rateGroup(
   if (isActive && isLate) return { status: 'behind', cause: `The oldest unread record is ${duration(lagMs)} old.` }
   if (/Rebalance|Assigning|Reconciling/.test(group.state))
     return { status: 'rebalancing', cause: 'Its partitions are being reassigned to its members.' }
-  const hasWaited = isLate || (lagMs === null && (totalLag(partitions) ?? 0) > 0)
+  const hasWaited = isLate || (lagMs === null && (knownLag(partitions) ?? 0) > 0)
   if (!isActive && hasWaited) return { status: 'inactive', cause: 'It has unread records, but no members.' }
-  if (totalLag(partitions) === null) return { status: 'uncommitted', cause: 'It has not committed any offsets.' }
+  if (knownLag(partitions) === null) return { status: 'uncommitted', cause: 'It has not committed any offsets.' }
   const doubt = findings?.find(({ health }) => health === 'uncertain')?.sentences[0]
   return doubt === undefined ? { status: 'healthy', cause: '' } : { status: 'uncertain', cause: doubt }
 }

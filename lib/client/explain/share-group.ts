@@ -7,7 +7,7 @@ import type { Millis } from '../../common/ids.ts'
 import { count, duration, plural } from '../../common/quantities.ts'
 import { type DeliveryActivity, type FailureKind, recentMs } from '../../common/share-groups.ts'
 import type { GroupMember } from '../admin/groups.ts'
-import { type GroupLag, type PartitionLag, totalLag } from '../admin/lag.ts'
+import { type GroupLag, type PartitionLag, totalLag, knownLag } from '../admin/lag.ts'
 import { totalInFlight, totalUnaccepted } from '../admin/share-groups.ts'
 import { findingOf, mostSevereFirst } from './diagnose-group.ts'
 import { type Finding, formatClient, formatPartitions, type Remedy } from './finding.ts'
@@ -258,7 +258,7 @@ function givenUp(group: ShareCase): Verdict | undefined {
 }
 
 function unattended({ name, group, partitions }: ShareCase): Verdict | undefined {
-  const waiting = (totalLag(partitions) ?? 0) - (totalInFlight(partitions)?.awaitingDeadLetter ?? 0)
+  const waiting = (knownLag(partitions) ?? 0) - (totalInFlight(partitions)?.awaitingDeadLetter ?? 0)
   if (group.members.length > 0 || waiting === 0) return undefined
   return {
     cause: 'no members',

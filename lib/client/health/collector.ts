@@ -13,6 +13,8 @@ import { firstResponse } from '../hedged-request.ts'
 import { withTimeLimit } from '../time-limit.ts'
 import { BrokerProbe, notProbed, type ProbedBroker } from './broker-probe.ts'
 import { partitionFacts } from './partition-facts.ts'
+import { describeHidden } from '../admin/hidden-topics.ts'
+import { gapInCounts } from '../admin/views.ts'
 
 /** A node of a local cluster, as the operating system shows it. */
 export interface LocalProcess extends Pick<NodeFacts, 'id' | 'address' | 'process'> {
@@ -36,6 +38,8 @@ export interface Observation extends HealthFacts {
   readonly clusterId: string | null
   readonly quorum: QuorumDescription | null
   readonly topics: readonly TopicInfo[] | null
+  /** The number of topics that are missing from `topics`, although their partitions are counted. */
+  readonly hiddenTopics: number
   /** The error if the user may not describe the quorum. */
   readonly denial: ResponseError | null
   /** A client of the broker with the best metadata, or null if no broker responds. The collector closes it. */
@@ -53,6 +57,8 @@ interface QuorumFindings {
   readonly liveNodes?: ReadonlySet<NodeId>
   readonly denial?: ResponseError
 }
+
+const noMetadata = { topics: null, partitions: null, hiddenTopics: 0, incomplete: undefined }
 
 const hedgeMs: Millis = 200
 /** The longest wait for an election, or for the first response of any broker. */
@@ -116,9 +122,18 @@ export class HealthCollector {
       }
     }
     const nodes = await Promise.all([...new Set(ids)].sort((a, b) => a - b).map(factsOf))
-    const { topics = null, partitions = null } = metadata ?? {}
-    const facts = { controller, nodes, partitions, forks }
-    return { ...facts, health: assess(facts), clusterId, quorum, topics, denial, client: source?.client ?? null }
+    const { topics, hiddenTopics, ...counted } = metadata ?? noMetadata
+    const facts = { controller, nodes, ...counted, forks }
+    return {
+      ...facts,
+      health: assess(facts),
+      clusterId,
+      quorum,
+      topics,
+      hiddenTopics,
+      denial,
+      client: source?.client ?? null,
+    }
   }
 
   close(): void {
@@ -254,7 +269,7 @@ export class HealthCollector {
   async #readCurrentPartitions(
     liveNodes: QuorumFindings['liveNodes'],
     options: CollectOptions,
-  ): Promise<Pick<Observation, 'topics' | 'partitions'> | undefined> {
+  ): Promise<Pick<Observation, keyof typeof noMetadata> | undefined> {
     for (const endpoint of this.#candidates(options.local)) {
       const read = await this.#readPartitions(endpoint.client, liveNodes, options).catch((error: unknown) => {
         if (!(error instanceof ClientError)) throw error
@@ -270,11 +285,13 @@ export class HealthCollector {
     client: Cluster,
     liveNodes: QuorumFindings['liveNodes'],
     options: CollectOptions,
-  ): Promise<Pick<Observation, 'topics' | 'partitions'>> {
+  ): Promise<Pick<Observation, keyof typeof noMetadata>> {
     const topics = (await options.topics?.(client, liveNodes)) ?? (await client.metadata(null)).topics
     // The warnings about racks also depend on the settings of the topics that are in sync.
     const hasRacks = this.#described?.brokers.some(({ rack }) => rack !== null) === true
-    return { topics, partitions: await partitionFacts(client, topics, hasRacks ? 'all' : 'outOfSync', 0) }
+    const hidden = await describeHidden(client, 0)
+    const partitions = await partitionFacts(client, { visible: topics, hidden }, hasRacks ? 'all' : 'outOfSync', 0)
+    return { topics, partitions, hiddenTopics: hidden.topics, incomplete: gapInCounts(hidden)?.message }
   }
 }
 

@@ -8,19 +8,20 @@ import { reassignmentsIfSupported } from '../admin/reassignments.ts'
 import type { Cluster, TopicInfo } from '../cluster.ts'
 import { ResponseError } from '../errors.ts'
 import { partitionKey } from '../topic-partition.ts'
+import type { TopicsView } from '../admin/views.ts'
 
 const none: readonly NodeId[] = []
 
 /**
- * Returns all partitions. With `outOfSync`, only topics with a replica outside the ISR are asked for their settings.
- * Throws ResponseError and ClientError.
+ * Returns all partitions, including the hidden ones, which have no number. With `outOfSync`, only topics with a replica
+ * outside the ISR are asked for their settings. Throws ResponseError and ClientError.
  */
 export async function partitionFacts(
   cluster: Cluster,
-  topics: readonly TopicInfo[],
+  { visible: topics, hidden }: Pick<TopicsView, 'visible' | 'hidden'>,
   detailed: 'all' | 'outOfSync',
   timeoutMs: Millis,
-): Promise<readonly (PartitionFacts & { readonly partition: number })[]> {
+): Promise<readonly (PartitionFacts & { readonly partition?: number })[]> {
   const names = topics
     .filter(
       ({ partitions }) => detailed === 'all' || partitions.some(({ isr, replicas }) => isr.length < replicas.length),
@@ -33,7 +34,7 @@ export async function partitionFacts(
   const moves = new Map(reassignments.map((move) => [partitionKey(move), move]))
   const facts: (PartitionFacts & { readonly partition: number })[] = []
   const add = ({ name: topic, partitions }: TopicInfo): void => {
-    const minInsyncReplicas = Number(configs.get(topic)?.[0]?.value ?? 1)
+    const minInsyncReplicas = Number(configs.get(topic)?.[0]?.value ?? hidden.minInsyncReplicas.get(topic) ?? 1)
     for (const { partition, leader, replicas, isr } of partitions) {
       const move = moves.size === 0 ? undefined : moves.get(partitionKey({ topic, partition }))
       const { adding = none, removing = none } = move ?? {}
@@ -41,7 +42,7 @@ export async function partitionFacts(
     }
   }
   await completeInSlices(cluster.deps, forEachStep(topics, add))
-  return facts
+  return [...facts, ...hidden.partitions]
 }
 
 /** For a user who may not list reassignments, a replica that is being added counts as out of sync. */

@@ -20,6 +20,8 @@ export interface Assessment {
   readonly partitions: ProblemCounts | null
   readonly problems: readonly Problem[]
   readonly warnings: readonly Warning[] | null
+  /** Set if the assessment may not cover all partitions. */
+  readonly incomplete?: string
 }
 
 /** The state in which a problem puts its node. A bad link or an injected fault alone does not change the state. */
@@ -46,6 +48,7 @@ export function assess(facts: HealthFacts): Assessment {
     nodes: facts.nodes.map(({ id, disk }) => ({ id, state: stateOf(id), disk })),
     partitions: partitions && countProblems(partitions),
     problems,
+    ...(facts.incomplete === undefined ? {} : { incomplete: facts.incomplete }),
     warnings: isCurrent && partitions !== null ? healthWarnings(warningFacts(facts, controller, partitions)) : null,
   }
 }

@@ -90,6 +90,7 @@ export interface NodeFacts extends BrokerFacts {
 
 /** A partition with its reassignment. */
 export interface PartitionFacts extends PartitionReplicas {
+  /** The empty string if ACLs hide the topic. */
   readonly topic: string
   readonly removing: readonly NodeId[]
   /** The topic's setting, or 1 if no problem or warning can depend on it. */
@@ -106,5 +107,7 @@ export interface HealthFacts {
   readonly controller: ControllerFacts
   readonly nodes: readonly NodeFacts[]
   readonly partitions: readonly PartitionFacts[] | null
+  /** The reason why `partitions` may lack some, or undefined if it has all. */
+  readonly incomplete: string | undefined
   readonly forks: readonly { readonly nodeId: NodeId; readonly message: string }[]
 }

@@ -14,6 +14,7 @@ export interface Problem extends ProblemText {
     | 'badLink'
     | 'injectedFault'
     | 'unobserved'
+    | 'mixedBootstrap'
   /** The node, or both ends of the link. It is empty for a problem of the whole cluster. */
   readonly nodes: readonly NodeId[]
 }

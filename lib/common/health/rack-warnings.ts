@@ -55,13 +55,16 @@ function partitionWarning(affected: readonly PlacedPartition[], remedy: Remedy, 
   const critical = [...new Set(affected.map((partition) => `"${criticalRackOf(partition, racks)}"`))].sort()
   const topics = [...new Set(affected.map(({ topic }) => topic))].sort()
   const more = topics.length > maxNamedTopics ? [plural(topics.length - maxNamedTopics, 'other topic')] : []
-  const names = enumeration([...topics.slice(0, maxNamedTopics).map((topic) => `"${topic}"`), ...more])
+  const names = enumeration([
+    ...topics.slice(0, maxNamedTopics).map((topic) => (topic === '' ? 'hidden topics' : `"${topic}"`)),
+    ...more,
+  ])
   const summary = `${plural(affected.length, 'partition')} would not survive the loss of a rack`
   const cause = `${plural(affected.length, 'partition')} of ${names} would have fewer than "min.insync.replicas" replicas after the loss of rack ${critical.join(' or ')}.`
   const message = remedy === 'moreRacks' ? `${cause} Start brokers in another rack first.` : cause
   const command =
     typeof remedy === 'number'
-      ? `samsa reassign execute --topics ${topics.join(',')} --replication-factor ${remedy} --wait`
+      ? `samsa reassign execute --topics ${topics.map((topic) => topic || 'NAMES').join(',')} --replication-factor ${remedy} --wait`
       : 'samsa cluster rebalance'
   return { kind: 'partitionsInRack', nodes: [], summary, message, command }
 }

@@ -1,7 +1,8 @@
 /** Runs a command line, and turns errors into messages and exit codes. */
-import { exit, failureOf } from '../common/failure.ts'
+import { exit, failureOf, usageFailure } from '../common/failure.ts'
 import { handleOutputErrors } from './shared/closed-output.ts'
-import { sayFailure } from './shared/output.ts'
+import { reportFailure } from './shared/output.ts'
+import { finishJson, recordFailure, setOutputKind } from './shared/json-result.ts'
 
 /** Runs a command line, and returns its exit code. Never throws. */
 export async function runCommandLine(words: readonly string[]): Promise<number> {
@@ -9,14 +10,21 @@ export async function runCommandLine(words: readonly string[]): Promise<number> 
   else handleOutputErrors()
   // The client's timers do not keep the process alive.
   const alive = setInterval(() => undefined, 60_000)
+  // The parsed flags replace this guess, which is needed only for a usage error.
+  if (words.find((word) => word === '--json' || word === '--') === '--json') setOutputKind('document')
   try {
     return await run(words)
   } catch (error) {
-    if (isCommanderError(error)) return error.exitCode === 0 ? exit.ok : exit.usage
+    if (isCommanderError(error)) {
+      if (error.exitCode === 0) return exit.ok
+      recordFailure(usageFailure(error.message.replace(/^error: /, '')))
+      return exit.usage
+    }
     const failure = failureOf(error)
-    sayFailure(failure, { verbose: words.includes('--verbose') })
+    reportFailure(failure, { verbose: words.includes('--verbose') })
     return failure.exitCode
   } finally {
+    finishJson()
     clearInterval(alive)
   }
 }

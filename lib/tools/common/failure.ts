@@ -34,6 +34,8 @@ export interface FailureNotes {
   readonly cause?: unknown
   /** The resource that was not found. Used to suggest a similar name. */
   readonly missing?: MissingName | undefined
+  /** The name of the resource, if a command can fail for some resources and succeed for others. */
+  readonly resource?: string | undefined
 }
 
 /** The name of a topic or group that does not exist. */
@@ -49,6 +51,7 @@ export class Failure extends Error {
   readonly advice: string | undefined
   readonly detail: string | undefined
   readonly missing: MissingName | undefined
+  readonly resource: string | undefined
 
   constructor(exitCode: number, message: string, notes: FailureNotes = {}) {
     super(message, notes.cause === undefined ? undefined : { cause: notes.cause })
@@ -56,12 +59,18 @@ export class Failure extends Error {
     this.advice = notes.advice
     this.detail = notes.detail
     this.missing = notes.missing
+    this.resource = notes.resource
   }
 
   /** Returns a copy with a different message or notes. */
   with({ message = this.message, ...notes }: FailureNotes & { readonly message?: string }): Failure {
     return new Failure(this.exitCode, message, { ...this, cause: this.cause, ...notes })
   }
+}
+
+/** Returns the name of the Kafka error that has caused a failure, or null if it has another cause. */
+export function kafkaErrorOf({ cause }: Failure): ErrorName | null {
+  return cause instanceof ResponseError ? cause.error : null
 }
 
 /** Creates the failure for an invalid command line. */

@@ -5,11 +5,13 @@ import { exit, Failure } from './failure.ts'
 
 /**
  * Waits until the metadata shows each topic with at least the given number of partitions, all of which have a leader.
+ * The partitions below `firstNew` need no leader.
  */
 export async function untilWritable(
   cluster: Cluster,
   partitionCounts: ReadonlyMap<string, number>,
   timeoutMs: number,
+  firstNew: (topic: string) => number = () => 0,
 ): Promise<readonly TopicInfo[]> {
   const names = [...partitionCounts.keys()]
   if (names.length === 0) return []
@@ -22,7 +24,10 @@ export async function untilWritable(
           const about = { topic: topic.name }
           if (topic.error !== 'NONE') throw new ResponseError(topic.error, answeredBy, null, about)
           const isShort = topic.partitions.length < (partitionCounts.get(topic.name) ?? 1)
-          if (isShort || topic.partitions.some(({ leader }) => leader < 0))
+          if (
+            isShort ||
+            topic.partitions.some(({ partition, leader }) => leader < 0 && partition >= firstNew(topic.name))
+          )
             throw new ResponseError('LEADER_NOT_AVAILABLE', answeredBy, null, about)
         }
         const byName = new Map(topics.map((topic) => [topic.name, topic]))

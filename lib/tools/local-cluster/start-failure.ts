@@ -32,6 +32,12 @@ export function hasExited(child: ChildProcess): boolean {
   return child.exitCode !== null || child.signalCode !== null
 }
 
+/** Whether this process has started the node, and the node has exited with an error instead of a signal. */
+export function hasFailed(node: NodeRef): boolean {
+  const child = starts.get(keyOf(node))?.child
+  return child?.pid === node.pid && (child.exitCode ?? 0) !== 0
+}
+
 /**
  * Returns the failure for a node whose process cannot be found. A failed lookup does not prove an exit, so the result
  * is undefined if the node is a child of this process, and the system has not reported its exit.

@@ -33,7 +33,7 @@ export async function requestedMoves(cluster: Cluster, flags: PlanFlags, timeout
   const current = await assignmentsOf(cluster, names ?? null, timeoutMs, flags.resumes ? 'removing' : 'adding')
   // A running reassignment whose target includes a drained broker is planned from that target. The others are planned
   // from their origin, so that a repeated drain still has moves to wait for.
-  const targets = drain.length === 0 ? [] : await assignmentsOf(cluster, names ?? null, timeoutMs, 'removing')
+  const targets = await assignmentsOf(cluster, names ?? null, timeoutMs, 'removing')
   const redirected = byPartition(targets.filter(({ replicas }) => replicas.some((id) => drain.includes(id))))
   const partitions = current.map((assignment) => redirected.get(partitionKey(assignment)) ?? assignment)
   const brokers = await targetBrokers(cluster, flags, partitions, timeoutMs)
@@ -54,7 +54,20 @@ export async function requestedMoves(cluster: Cluster, flags: PlanFlags, timeout
     isBalanced: drain.length === 0 && replicationFactor === undefined,
   })
   const origins = byPartition(current)
-  return moves.map((move) => ({ ...move, before: origins.get(partitionKey(move))?.replicas ?? move.before }))
+  // If the origin already satisfies the flags, a reassignment that leads away from them must still be reverted.
+  const [moved, planned] = [byPartition(moves), byPartition(partitions)]
+  const reverted = targets
+    .filter(
+      ({ replicas }) =>
+        replicas.length !== (replicationFactor ?? replicas.length) ||
+        replicas.some((id) => flags.brokers?.includes(id) === false),
+    )
+    .flatMap((target) => (moved.has(partitionKey(target)) ? [] : (planned.get(partitionKey(target)) ?? [])))
+    .map((origin): Move => ({ ...origin, before: origin.replicas }))
+  return [...moves, ...reverted].map((move) => ({
+    ...move,
+    before: origins.get(partitionKey(move))?.replicas ?? move.before,
+  }))
 }
 
 function byPartition(assignments: readonly Assignment[]): ReadonlyMap<string, Assignment> {

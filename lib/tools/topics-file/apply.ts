@@ -95,11 +95,15 @@ export async function executePlan(
   const locations = new Map(declared.map(({ name, where }) => [name, where]))
   return failed.map(({ topic, failure }) => {
     const subject = failure.message.includes(`"${topic}"`) ? '' : `topic "${topic}": `
-    return { topic, failure: failure.with({ message: `${locations.get(topic)}: ${subject}${failure.message}` }) }
+    return {
+      topic,
+      failure: failure.with({ resource: topic, message: `${locations.get(topic)}: ${subject}${failure.message}` }),
+    }
   })
 }
 
-async function converge(
+/** Executes and plans again until the cluster reports the declared state. Returns the topics that do not reach it. */
+export async function converge(
   cluster: Cluster,
   declared: readonly DeclaredTopic[],
   first: RepeatablePlan,

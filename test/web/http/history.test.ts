@@ -79,7 +79,7 @@ t.test('keeps the lag by group and by topic for a limited time', async (t) => {
   t.strictSame(
     [lags({}), lags({ group: 'g' }), lags({ topic: 'orders' })],
     [
-      [7, 5, 0],
+      [7, null, 0],
       [7, null, 0],
       [7, null, 0],
     ],

@@ -3,29 +3,31 @@ import { describeCluster } from '../../../client/admin/topics.ts'
 import { describeFeatures, unregisterBroker } from '../../../client/admin/brokers.ts'
 import { ResponseError } from '../../../client/errors.ts'
 import { formatAddress } from '../../../common/address.ts'
-import { noControllerText } from '../../../common/health/problems.ts'
-import { quorumHealth } from '../shared/cluster-health.ts'
+import { requireController } from '../shared/cluster-health.ts'
 import { type DryRunFlags, permission, showPreview } from '../shared/dry-run.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import { exit, Failure } from '../../common/failure.ts'
-import { summarizePartitions } from '../shared/partition-summary.ts'
 import type { ClientFlags } from '../shared/base-command.ts'
 import { plural } from '../../../common/quantities.ts'
 import { print, printJson, say, styled, table } from '../shared/output.ts'
+import { viewTopics, gapInCounts } from '../../../client/admin/views.ts'
+import { noteGap } from '../shared/incomplete.ts'
+import { partitionFacts } from '../../../client/health/partition-facts.ts'
+import { countProblems } from '../../../common/partition-problems.ts'
+import { unlessAlreadyDone } from '../../common/change.ts'
+import { partitionsOn } from './hosted-partitions.ts'
 
 /** Shows brokers, controllers, and partitions with problems. Fails if the metadata may be stale. */
 export async function clusterDescribe(flags: ClientFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
-    const health = await quorumHealth(cluster, 'recent', timeoutMs)
-    if (health.kind === 'noLeader')
-      throw new Failure(exit.unreachable, noControllerText(health.reason), {
-        advice: 'The state of brokers and partitions is unknown until a majority of the voters is running.',
-      })
+    const health = await requireController(cluster, timeoutMs)
     const { quorum, liveNodes } = health.kind === 'active' ? health : {}
     const described = await describeCluster(cluster, timeoutMs)
-    const { topics } = await cluster.retry(timeoutMs, () => cluster.metadata(null))
+    const topics = await viewTopics(cluster, 'topics', timeoutMs)
+    const gap = gapInCounts(topics.hidden)
+    noteGap(gap)
     const features = await describeFeatures(cluster, timeoutMs)
-    const partitions = topics.flatMap((topic) => topic.partitions)
+    const partitions = await partitionFacts(cluster, topics, 'outOfSync', timeoutMs)
     const brokers = described.brokers.map(({ id, host, port, rack, fenced }) => ({
       id,
       host,
@@ -46,8 +48,9 @@ export async function clusterDescribe(flags: ClientFlags): Promise<void> {
         active: id === quorum.leaderId,
         live: liveNodes?.has(id) === true,
       })) ?? null
-    const summary = { clusterId, controllerId, ...(await summarizePartitions(cluster, topics, timeoutMs)) }
-    if (flags.json === true) return printJson({ ...summary, brokers, controllers, features })
+    const topicCount = topics.visible.length + topics.hidden.topics
+    const summary = { clusterId, controllerId, topics: topicCount, ...countProblems(partitions) }
+    if (flags.json === true) return printJson({ ...summary, brokers, controllers, features, incomplete: gap?.message })
     const voters =
       controllers === null
         ? `controller ${controllerId}`
@@ -92,6 +95,11 @@ function brokerState({ fenced, outOfSyncReplicas }: { fenced: boolean; outOfSync
 /** Unregisters a broker that has been removed permanently. */
 export async function clusterUnregister(id: number, flags: DryRunFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
+    const health = await cluster.retry(
+      timeoutMs,
+      () => requireController(cluster, timeoutMs),
+      (error) => error instanceof Failure,
+    )
     // A live broker would keep running, excluded from the cluster, until its next restart.
     const { brokers, answeredBy } = await describeCluster(cluster, timeoutMs)
     const registered = brokers.find((broker) => broker.id === id)
@@ -101,16 +109,21 @@ export async function clusterUnregister(id: number, flags: DryRunFlags): Promise
         advice: 'Stop it first. Unregister only brokers that have been removed permanently.',
       })
     }
+    const offline = (await partitionsOn(cluster, [id], timeoutMs)).filter(({ leader }) => leader < 0).length
+    if (offline > 0)
+      say(
+        `samsa: warning: broker ${id} may have the only copy of ${plural(offline, 'offline partition')}, so keep its disk.`,
+      )
     if (flags.dryRun === true) {
       if (registered === undefined)
         throw new ResponseError('BROKER_ID_NOT_REGISTERED', answeredBy, `Broker ${id} is not registered.`)
       const would = [`unregister broker ${id}.`]
       return showPreview({ json: { unregistered: id }, would, notChecked: [permission] }, flags)
     }
-    await unregisterBroker(cluster, id, timeoutMs)
+    const removal = unregisterBroker(cluster, id, timeoutMs)
+    await (registered === undefined ? removal : unlessAlreadyDone('BROKER_ID_NOT_REGISTERED', removal))
     if (flags.json === true) printJson({ unregistered: id })
     else print(`Unregistered broker ${id}.`)
-    const health = await quorumHealth(cluster, 'recent', timeoutMs)
     if (health.kind === 'active' && health.quorum.voters.some((voter) => voter.id === id))
       say(`Node ${id} is still a voter. If it will not return, run "samsa quorum remove-voter ${id}".`)
   })

@@ -25,6 +25,8 @@ import { withCluster } from '../shared/with-cluster.ts'
 import { moveData, movesText } from './data-movement.ts'
 import type { DecommissionFlags } from './flags.ts'
 import { partitionsOn } from './hosted-partitions.ts'
+import { noteGap, requireVisibleReplicas } from '../shared/incomplete.ts'
+import { unlessAlreadyDone } from '../../common/change.ts'
 
 const pollMs = 500
 
@@ -33,6 +35,8 @@ export async function clusterDecommission(nodes: readonly number[], flags: Decom
   const ids = [...new Set(nodes)]
   return withCluster(flags, async (cluster, timeoutMs) => {
     const { voters, brokers } = await checkedRoles(cluster, ids, timeoutMs)
+    const gap = await requireVisibleReplicas(cluster, ids, timeoutMs)
+    noteGap(gap)
     const moves = await drainingMoves(cluster, ids, timeoutMs)
     const isAccepted = await admitPlan(cluster, moves, 'inBatches', flags, timeoutMs)
     const drainFlags = isAccepted ? { ...flags, yes: true as const } : flags
@@ -40,10 +44,11 @@ export async function clusterDecommission(nodes: readonly number[], flags: Decom
     const report = flags.json === true ? say : print
     for (const id of await runningAfterWait(cluster, brokers, 0, timeoutMs)) await cordon(cluster, id, timeoutMs)
     await drain(cluster, ids, drainFlags, timeoutMs)
-    if (brokers.length > 0) report(`No replica is left on ${nodeNames(brokers)}.`)
+    if (brokers.length > 0) report(`No ${gap === undefined ? '' : 'visible '}replica is left on ${nodeNames(brokers)}.`)
     for (const id of voters) {
       const voter = (await describeQuorum(cluster, timeoutMs)).voters.find((candidate) => candidate.id === id)
-      if (voter !== undefined) await removeRaftVoter(cluster, id, voter.directoryId, timeoutMs)
+      if (voter !== undefined)
+        await unlessAlreadyDone('VOTER_NOT_FOUND', removeRaftVoter(cluster, id, voter.directoryId, timeoutMs))
       await storeVote(flags, id, false)
       report(`Node ${id} is no longer a voter.`)
     }
@@ -52,10 +57,10 @@ export async function clusterDecommission(nodes: readonly number[], flags: Decom
     // A broker that could not be cordoned may have received replicas in the meantime.
     await drain(cluster, ids, drainFlags, timeoutMs)
     for (const id of unregistered) {
-      await unregisterBroker(cluster, id, timeoutMs)
+      await unlessAlreadyDone('BROKER_ID_NOT_REGISTERED', unregisterBroker(cluster, id, timeoutMs))
       report(`Unregistered broker ${id}.`)
     }
-    if (flags.json === true) printJson({ removedVoters: voters, unregistered, running })
+    if (flags.json === true) printJson({ removedVoters: voters, unregistered, running, incomplete: gap?.message })
     if (running.length === 0) return
     const nextStep = `Stop ${nodeNames(running)}, and run this command again to unregister ${running.length === 1 ? 'it' : 'them'}.`
     if (flags.wait === undefined) return report(nextStep)
@@ -134,6 +139,7 @@ async function drain(
   const isAwaited = ({ leader, replicas }: ReassignmentView): boolean =>
     leader !== null && replicas.some((id) => ids.includes(id))
   for (;;) {
+    await requireVisibleReplicas(cluster, ids, timeoutMs)
     const left = await partitionsOn(cluster, ids, timeoutMs)
     if (left[0] === undefined) return
     if (left.every(({ leader }) => leader < 0)) {

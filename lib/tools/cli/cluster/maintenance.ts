@@ -12,7 +12,7 @@ import { showPreview } from '../shared/dry-run.ts'
 import { print, printJson, say, styled } from '../shared/output.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import type { MaintenanceFlags } from './flags.ts'
-import { partitionsOn } from './hosted-partitions.ts'
+import { partitionsOn, hiddenPartition } from './hosted-partitions.ts'
 import { currentVerdict } from './safe-to-stop.ts'
 
 const pollMs = 250
@@ -146,7 +146,9 @@ export async function restoreLeaders(
     return waitFor(`${plural(behind, 'replica')} of node ${id} ${behind === 1 ? 'is' : 'are'} not in sync.`)
   const elsewhere = hosted.filter(({ leader, replicas }) => replicas[0] === id && leader >= 0 && leader !== id)
   if (elsewhere.length === 0) return { reasons: [], leaders }
-  const rejection = (await electLeaders(cluster, 'preferred', elsewhere, timeoutMs)).find(
+  // Only an election for all partitions reaches those that the user cannot name.
+  const selected = elsewhere.some(({ partition }) => partition === hiddenPartition) ? null : elsewhere
+  const rejection = (await electLeaders(cluster, 'preferred', selected, timeoutMs)).find(
     ({ error }) => error !== undefined && error.error !== 'ELECTION_NOT_NEEDED',
   )
   if (rejection?.error !== undefined) {

@@ -15,10 +15,12 @@ import { withCluster } from '../shared/with-cluster.ts'
 import { awaitMetadata, moveData, movesText } from './data-movement.ts'
 import type { RebalanceFlags } from './flags.ts'
 import { downReplicaHosts, sizesOnBrokers } from '../../../client/reassign/assignments.ts'
+import { noteGap, requireVisibleReplicas } from '../shared/incomplete.ts'
 
 /** Balances all topics over the brokers, waits for the reassignments, and elects the preferred leaders. */
 export async function clusterRebalance(flags: RebalanceFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
+    noteGap(await requireVisibleReplicas(cluster, undefined, timeoutMs))
     await requireLiveReplicas(cluster, timeoutMs)
     for (const id of await cordonedBrokers(cluster))
       say(

@@ -11,6 +11,7 @@ import { waitLimitMs } from '../shared/parsers.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import type { SafeToStopFlags } from './flags.ts'
 import { describeSlowness } from '../../../client/admin/health.ts'
+import { viewTopics, gapInCounts } from '../../../client/admin/views.ts'
 
 const pollMs = 500
 
@@ -58,8 +59,8 @@ export async function currentVerdict(cluster: Cluster, id: number, timeoutMs: nu
       exit.notFound,
       `node ${id} does not exist. Nodes: ${[...known].sort((a, b) => a - b).join(', ')}.\n  A controller that is not a voter is listed only while it responds.`,
     )
-  const { topics } = await cluster.retry(timeoutMs, () => cluster.metadata(null))
-  return stopVerdict(id, {
+  const topics = await viewTopics(cluster, 'topics', timeoutMs)
+  const { reasons, warnings } = stopVerdict(id, {
     voters: quorum.voters.map((voter) => voter.id),
     unfencedBrokers: brokers.flatMap((broker) => (broker.fenced ? [] : broker.id)),
     liveNodes,
@@ -69,4 +70,5 @@ export async function currentVerdict(cluster: Cluster, id: number, timeoutMs: nu
     ),
     partitions: await replicatedPartitions(cluster, topics, timeoutMs),
   })
+  return { reasons, warnings: [...warnings, gapInCounts(topics.hidden)?.message ?? []].flat() }
 }

@@ -10,10 +10,14 @@ import {
 } from '../../../client/admin/configs.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { controllerOnlyConfigs } from '../../../config/controller-configs.ts'
-import { type DryRunFlags, showPreview } from '../shared/dry-run.ts'
+import { type DryRunFlags, showPreview, modeOf } from '../shared/dry-run.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import { exit, Failure, failureOf, usageFailure } from '../../common/failure.ts'
 import { print, printJson, say, styled, table } from '../shared/output.ts'
+import { type Action, runChange } from '../../common/change.ts'
+import { readBackConfigs } from '../shared/stored-configs.ts'
+import { validateConfigName } from '../../topics-file/config-values.ts'
+import { ResponseError } from '../../../client/errors.ts'
 
 /** Parses `topic NAME`, `group NAME`, `broker ID` or `cluster` (the default of all brokers). */
 function parseResource(words: readonly string[]): {
@@ -132,11 +136,21 @@ export async function configUnset(words: readonly string[], flags: DryRunFlags):
   )
 }
 
-async function change(resource: ConfigResource, changes: readonly ConfigChange[], flags: DryRunFlags): Promise<void> {
+async function change(resource: ConfigResource, requested: readonly ConfigChange[], flags: DryRunFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
-    await alterConfigs(cluster, resource, changes, timeoutMs, flags.dryRun).catch((error: unknown) => {
-      throw failureFor(resource, error)
-    })
+    const unknown = await unknownResets(cluster, resource, requested, timeoutMs)
+    const send =
+      (validateOnly: boolean): Action =>
+      () =>
+        alterConfigs(cluster, resource, requested, timeoutMs, validateOnly).catch((error: unknown) => {
+          throw failureFor(resource, error)
+        })
+    const stage = { part: 'configs', names: [resource.name], isIrreversible: false, isAtomic: true }
+    const [failure] = (
+      await runChange([{ ...stage, validate: send(true), perform: send(false) }], modeOf(flags))
+    ).values()
+    if (failure !== undefined) throw failure
+    const changes = flags.dryRun === true ? requested : await readBackConfigs(cluster, resource, requested, timeoutMs)
     const json = { type: resource.type, name: resource.name, changed: changes }
     if (flags.dryRun === true) {
       const would = changes.map(({ name, value }) =>
@@ -146,8 +160,29 @@ async function change(resource: ConfigResource, changes: readonly ConfigChange[]
     } else if (flags.json === true) printJson(json)
     else
       for (const { name, value } of changes)
-        print(
-          value === null ? `Unset ${name} for ${nameOf(resource)}.` : `Set ${name}=${value} for ${nameOf(resource)}.`,
-        )
+        if (unknown.includes(name)) print(`${name} is not set for ${nameOf(resource)}.`)
+        else
+          print(
+            value === null ? `Unset ${name} for ${nameOf(resource)}.` : `Set ${name}=${value} for ${nameOf(resource)}.`,
+          )
   })
+}
+
+/** Returns the configs to reset that the resource does not have. Throws Failure for a misspelled topic config. */
+async function unknownResets(
+  cluster: Cluster,
+  resource: ConfigResource,
+  changes: readonly ConfigChange[],
+  timeoutMs: number,
+): Promise<readonly string[]> {
+  const names = changes.flatMap(({ name, value }) => (value === null ? name : []))
+  if (names.length === 0) return []
+  const entries = await describeConfigs(cluster, resource, timeoutMs, names).catch((error: unknown) => {
+    // The change itself reports a missing resource or permission.
+    if (!(error instanceof ResponseError)) throw error
+  })
+  const unknown = names.filter((name) => entries?.every((entry) => entry.name !== name))
+  const [typo] = resource.type === 'topic' ? unknown.flatMap((name) => validateConfigName(name) ?? []) : []
+  if (typo !== undefined) throw new Failure(exit.notFound, typo, { advice: 'Nothing was changed.' })
+  return unknown
 }

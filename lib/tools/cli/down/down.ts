@@ -95,7 +95,7 @@ async function preview(flags: DownFlags): Promise<void> {
 }
 
 /** Groups the nodes into shutdown stages. The active controller stops last, so that no node waits for an election. */
-async function inStopOrder(state: ClusterState): Promise<readonly (readonly NodeState[])[]> {
+export async function inStopOrder(state: ClusterState): Promise<readonly (readonly NodeState[])[]> {
   const active = await activeController(state, controllerMs).catch(() => undefined)
   const rank = ({ id, roles }: NodeState): number => (id === active ? 2 : roles.includes('controller') ? 1 : 0)
   return [0, 1, 2].map((stage) => state.nodes.filter((node) => rank(node) === stage))

@@ -21,6 +21,8 @@ import { fetchOffsets } from '../../../client/admin/group-offsets.ts'
 import { GroupCoordinator } from '../../../client/group-coordinator.ts'
 import { inheritedBy } from '../../topics-file/copy-rules.ts'
 import { isMirrorOffset } from '../../mirror/route.ts'
+import { topicsGap } from '../../../client/admin/views.ts'
+import { requireComplete } from '../shared/incomplete.ts'
 
 /** The range to dump from each partition. */
 interface Span {
@@ -48,11 +50,14 @@ export async function dump(names: readonly string[], flags: DumpFlags): Promise<
     const tally: Tally = { records: 0, bytes: 0 }
     const startedAt = performance.now()
     const topics = flags.all === true ? null : names
+    const gap = topics === null ? await topicsGap(cluster, 'userTopics', timeoutMs) : undefined
     await writeChunks(dumpChunks(cluster, topics, span, flags.format, change, timeoutMs, tally), flags.to)
     const { records } = tally
     const ms = performance.now() - startedAt
-    if (flags.json === true) printJson({ file: flags.to, records, bytes: tally.bytes })
+    if (flags.json === true) printJson({ file: flags.to, records, bytes: tally.bytes, incomplete: gap?.message })
     else say(`Dumped ${plural(records, 'record')}, ${bytes(tally.bytes)}, in ${duration(ms)}.`)
+    // This check comes last, because a partial dump is better than none.
+    requireComplete(gap, 'the dump is incomplete')
   })
 }
 

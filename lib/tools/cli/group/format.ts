@@ -1,6 +1,6 @@
 /** Formats groups as text and JSON. */
 import type { GroupDescription, GroupMember } from '../../../client/admin/groups.ts'
-import { type GroupLag, type PartitionLag, totalLag } from '../../../client/admin/lag.ts'
+import { type GroupLag, type PartitionLag, lagOfGroup } from '../../../client/admin/lag.ts'
 import { type LagReason, reasonOf } from '../../../client/admin/lag-reasons.ts'
 import { totalInFlight, totalUnaccepted } from '../../../client/admin/share-groups.ts'
 import { groupByTopic } from '../../../client/topic-partition.ts'
@@ -42,9 +42,9 @@ export function lagJson(partitionLag: PartitionLag, reasons: readonly LagReason[
 }
 
 /** Formats a one-line summary of a group. */
-export function groupLine({ group, partitions }: GroupLag): string {
+export function groupLine({ group, partitions, hiddenTopics }: GroupLag): string {
   const { groupId, type, state, members, groupEpoch, assignor, coordinator } = group
-  const lag = totalLag(partitions)
+  const lag = lagOfGroup({ partitions, hiddenTopics })
   const parts = [
     `${type} group`,
     stateText(state),

@@ -1,7 +1,7 @@
 /** `samsa group list|describe|members|lag` */
 import type { GroupListFlags } from './flags.ts'
-import { describeGroups, type GroupMember, listGroups } from '../../../client/admin/groups.ts'
-import { type GroupLag, groupLags, totalLag } from '../../../client/admin/lag.ts'
+import { describeGroups, type GroupMember } from '../../../client/admin/groups.ts'
+import { type GroupLag, groupLags, lagOfGroup } from '../../../client/admin/lag.ts'
 import { type LagReason, lagReasons } from '../../../client/admin/lag-reasons.ts'
 import { totalInFlight, totalUnaccepted } from '../../../client/admin/share-groups.ts'
 import { reportFailures, withCluster } from '../shared/with-cluster.ts'
@@ -20,6 +20,8 @@ import {
 import type { ClientFlags } from '../shared/base-command.ts'
 import { print, printJson, say, table } from '../shared/output.ts'
 import { lagRows } from './lag-table.ts'
+import { viewGroups } from '../../../client/admin/views.ts'
+import { finishList } from '../shared/incomplete.ts'
 
 function isSelected(selected: readonly string[] | undefined, value: string): boolean {
   return selected?.some((name) => name.toLowerCase() === value.toLowerCase()) ?? true
@@ -28,15 +30,20 @@ function isSelected(selected: readonly string[] | undefined, value: string): boo
 /** Lists groups. */
 export async function groupList(flags: GroupListFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
-    const groups = (await listGroups(cluster, timeoutMs)).filter(
-      ({ state, type }) => isSelected(flags.state, state) && isSelected(flags.type, type),
-    )
+    const { visible, gap } = await viewGroups(cluster, timeoutMs)
+    const groups = visible.filter(({ state, type }) => isSelected(flags.state, state) && isSelected(flags.type, type))
     if (flags.json === true)
-      printJson({ groups: groups.map(({ groupId, ...others }) => ({ group: groupId, ...others })) })
+      printJson({
+        groups: groups.map(({ groupId, ...others }) => ({ group: groupId, ...others })),
+        incomplete: gap?.message,
+      })
     else if (flags.quiet === true) for (const { groupId } of groups) print(groupId)
     else if (groups.length === 0) {
       const isFiltered = flags.state !== undefined || flags.type !== undefined
-      say(isFiltered ? 'No group matches.' : 'There are no groups yet. "samsa consume TOPIC --group NAME" creates one.')
+      if (gap === undefined)
+        say(
+          isFiltered ? 'No group matches.' : 'There are no groups yet. "samsa consume TOPIC --group NAME" creates one.',
+        )
     } else {
       print(
         table(
@@ -51,6 +58,7 @@ export async function groupList(flags: GroupListFlags): Promise<void> {
         ),
       )
     }
+    finishList(gap)
   })
 }
 
@@ -80,7 +88,7 @@ export async function groupDescribe(groupIds: readonly string[], flags: ClientFl
       printJson({
         groups: results.map((entry) => ({
           ...groupJson(entry.group),
-          lag: totalLag(entry.partitions),
+          lag: lagOfGroup(entry),
           topics: byTopic(entry),
         })),
       })
@@ -141,11 +149,15 @@ function shareLagTable({ partitions }: GroupLag): string {
 export async function groupLag(groupIds: readonly string[], flags: ClientFlags): Promise<number> {
   return showLags(groupIds, flags, (results, reasons) => {
     if (flags.json === true) {
-      const groups = results.map(({ group: { groupId, state }, partitions }) => {
+      const groups = results.map((entry) => {
+        const {
+          group: { groupId, state },
+          partitions,
+        } = entry
         return {
           group: groupId,
           state,
-          lag: totalLag(partitions),
+          lag: lagOfGroup(entry),
           partitions: partitions.map((partitionLag) => lagJson(partitionLag, reasons.get(groupId))),
         }
       })
@@ -182,7 +194,8 @@ export async function groupMembers(groupIds: readonly string[], flags: ClientFla
       printJson({ groups: results.map((group) => ({ ...groupJson(group), members: group.members.map(memberJson) })) })
     else {
       const text = results.map((group) => {
-        if (group.members.length === 0) return `${groupLine({ group, partitions: [] })}\nIt has no members.`
+        if (group.members.length === 0)
+          return `${groupLine({ group, partitions: [], hiddenTopics: 0 })}\nIt has no members.`
         const hasTasks = group.type === 'streams'
         const rows = group.members.map((member) => [
           member.memberId,
@@ -195,7 +208,7 @@ export async function groupMembers(groupIds: readonly string[], flags: ClientFla
           ...(hasTasks ? [member.activeTasks, member.standbyTasks].map((tasks) => tasks?.join() || 'none') : []),
         ])
         return [
-          groupLine({ group, partitions: [] }),
+          groupLine({ group, partitions: [], hiddenTopics: 0 }),
           table(
             [
               'MEMBER',

@@ -1,11 +1,11 @@
 /** Lag by group and topic, with rates. */
-import { type GroupLag, totalLag } from '../../../client/admin/lag.ts'
+import { type GroupLag, totalLag, isLagUnknown } from '../../../client/admin/lag.ts'
 import { type LagReason, reasonOf } from '../../../client/admin/lag-reasons.ts'
 import { stateText } from './format.ts'
 import { count, duration } from '../../../common/quantities.ts'
 import { fittingTable } from '../shared/output.ts'
 
-/** The lag of one group on one topic. `topic` is null for a group with no offsets and no assigned partitions. */
+/** The lag of one group on one topic. `topic` is null for hidden topics, and for a group without any partition. */
 export interface LagRow {
   readonly group: string
   readonly state: string
@@ -28,25 +28,25 @@ export interface LagRow {
 }
 
 /** Returns one row per topic of a group. */
-export function lagRows({ group, partitions }: GroupLag, reasons: readonly LagReason[] = []): readonly LagRow[] {
+export function lagRows(
+  { group, partitions, hiddenTopics }: GroupLag,
+  reasons: readonly LagReason[] = [],
+): readonly LagRow[] {
   const { groupId, state, members } = group
   const common = { group: groupId, state, members: members.length, consumedPerSecond: null, producedPerSecond: null }
   const topics = [...new Set(partitions.map(({ topic }) => topic))]
-  if (topics.length === 0)
-    return [
-      {
-        ...common,
-        topic: null,
-        partitions: 0,
-        read: 0,
-        committed: 0,
-        end: 0,
-        lag: null,
-        worst: null,
-        reason: reasons[0]?.text ?? null,
-      },
-    ]
-  return topics.map((topic) => {
+  const withoutTopic = {
+    ...common,
+    topic: null,
+    partitions: 0,
+    read: 0,
+    committed: 0,
+    end: 0,
+    lag: null,
+    worst: null,
+    reason: reasons[0]?.text ?? null,
+  }
+  const rows = topics.map((topic) => {
     const own = partitions.filter((partitionLag) => partitionLag.topic === topic)
     const sum = (numbers: readonly (number | null)[]): number =>
       numbers.reduce<number>((total, value) => total + (value ?? 0), 0)
@@ -64,9 +64,12 @@ export function lagRows({ group, partitions }: GroupLag, reasons: readonly LagRe
       end: sum(own.map(({ end }) => end)),
       lag: totalLag(own),
       reason: own.map((partitionLag) => reasonOf(reasons, partitionLag)).find((reason) => reason !== null) ?? null,
-      worst: own.reduce<number | null>((worst, { lag }) => (lag === null ? worst : Math.max(worst ?? 0, lag)), null),
+      worst: own.some(isLagUnknown)
+        ? null
+        : own.reduce<number | null>((worst, { lag }) => (lag === null ? worst : Math.max(worst ?? 0, lag)), null),
     }
   })
+  return rows.length === 0 || hiddenTopics > 0 ? [...rows, withoutTopic] : rows
 }
 
 /** Keeps the previous sample in order to compute rates. */

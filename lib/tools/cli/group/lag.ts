@@ -3,7 +3,6 @@ import type { LagByFlags } from './flags.ts'
 import type { LagFlags } from '../lag/flags.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { isTransient } from '../../../client/errors.ts'
-import { listGroups } from '../../../client/admin/groups.ts'
 import { groupLags } from '../../../client/admin/lag.ts'
 import { type LagReason, lagReasons } from '../../../client/admin/lag-reasons.ts'
 import { ReadableEnds } from '../../../client/admin/readable-ends.ts'
@@ -15,6 +14,8 @@ import { withAdvisedCluster } from '../shared/advised-commands.ts'
 import { reasonLines } from './format.ts'
 import { LagHistory, type LagRow, lagRows, lagTable } from './lag-table.ts'
 import { print, printJson, redraw, say, terminalWidth } from '../shared/output.ts'
+import { viewGroups, type View, type Gap } from '../../../client/admin/views.ts'
+import { finishList } from '../shared/incomplete.ts'
 
 /** Shows lag by topic or by partition. The default is by partition if groups are named, and by topic otherwise. */
 export async function lagBy(groupIds: readonly string[], flags: LagByFlags): Promise<number> {
@@ -24,8 +25,10 @@ export async function lagBy(groupIds: readonly string[], flags: LagByFlags): Pro
   const isByTopic = isWatched || groupIds.length === 0
   const by = flags.by ?? (isByTopic ? 'topic' : 'partition')
   if (by === 'topic') return lag(groupIds, flags)
-  const ids = groupIds.length > 0 ? groupIds : await withCluster(flags, readableGroups)
-  return (await import('./group.ts')).groupLag(ids, flags)
+  const { visible, gap } = groupIds.length > 0 ? { visible: groupIds } : await withCluster(flags, readableGroups)
+  const code = await (await import('./group.ts')).groupLag(visible, flags)
+  finishList(gap)
+  return code
 }
 
 /** Shows lag by group and topic, with `--watch` until it is interrupted. */
@@ -42,16 +45,19 @@ export async function lag(groupIds: readonly string[], flags: LagFlags): Promise
         show(snapshot, history, flags)
       return exit.interrupted
     }
-    const { rows, failures, reasons } = await read()
-    if (flags.json === true) printJson({ groups: rows })
+    const { rows, failures, reasons, gap } = await read()
+    if (flags.json === true) printJson({ groups: rows, incomplete: gap?.message })
     else if (rows.length > 0) print(lagTable(rows, terminalWidth()))
-    else if (failures.length === 0) say('No group has committed offsets yet.')
+    else if (failures.length === 0 && gap === undefined) say('No group has committed offsets yet.')
     if (flags.json !== true) for (const line of reasonLines(reasons)) say(line)
-    return reportFailures(failures, flags)
+    const code = await reportFailures(failures, flags)
+    finishList(gap)
+    return code
   })
 }
 
 interface Snapshot {
+  readonly gap?: Gap | undefined
   readonly rows: readonly LagRow[]
   readonly failures: readonly Failure[]
   readonly reasons: ReadonlyMap<string, readonly LagReason[]>
@@ -63,7 +69,7 @@ async function takeSnapshot(
   timeoutMs: number,
   ends: ReadableEnds,
 ): Promise<Snapshot> {
-  const ids = groupIds.length > 0 ? groupIds : await readableGroups(cluster, timeoutMs)
+  const { visible: ids, gap } = groupIds.length > 0 ? { visible: groupIds } : await readableGroups(cluster, timeoutMs)
   const outcomes = await groupLags(cluster, ids, timeoutMs, ends)
   // When listing all groups, ignore any that were deleted in the meantime.
   const failures = outcomes.flatMap(({ name, error }) =>
@@ -73,15 +79,21 @@ async function takeSnapshot(
   )
   const lags = outcomes.flatMap(({ result }) => result ?? [])
   const reasons = await lagReasons(cluster, lags)
-  return { rows: lags.flatMap((groupLag) => lagRows(groupLag, reasons.get(groupLag.group.groupId))), failures, reasons }
+  return {
+    rows: lags.flatMap((groupLag) => lagRows(groupLag, reasons.get(groupLag.group.groupId))),
+    failures,
+    reasons,
+    gap,
+  }
 }
 
 /** Returns the ids of all groups of the types for which lag can be computed. */
-async function readableGroups(cluster: Cluster, timeoutMs: number): Promise<readonly string[]> {
-  const groups = await listGroups(cluster, timeoutMs)
-  return groups
+async function readableGroups(cluster: Cluster, timeoutMs: number): Promise<View<string>> {
+  const { visible, gap } = await viewGroups(cluster, timeoutMs)
+  const ids = visible
     .filter(({ type }) => ['classic', 'consumer', 'share', 'streams'].includes(type))
     .map(({ groupId }) => groupId)
+  return { visible: ids, gap }
 }
 
 /** Returns the snapshot to display while the cluster is not responding. */
@@ -90,15 +102,20 @@ function failureSnapshot(error: unknown): Snapshot {
   return { rows: [], failures: [failureOf(error)], reasons: new Map() }
 }
 
-function show({ rows, failures, reasons }: Snapshot, history: LagHistory, flags: LagFlags): void {
+function show({ rows, failures, reasons, gap }: Snapshot, history: LagHistory, flags: LagFlags): void {
   const nowMs = performance.now()
   const rated = history.add(rows, nowMs)
   if (flags.json === true) {
-    printJson({ time: new Date().toISOString(), groups: rated, errors: failures.map(({ message }) => message) })
+    printJson({
+      time: new Date().toISOString(),
+      groups: rated,
+      errors: failures.map(({ message }) => message),
+      incomplete: gap?.message,
+    })
     return
   }
   const problems = [
-    ...failures.map(({ message }) => `samsa: ${message}`),
+    ...[...failures, gap ?? []].flat().map(({ message }) => `samsa: ${message}`),
     ...reasonLines(reasons).flatMap((line) => withAdvisedCluster(line).split('\n')),
   ]
   if (process.stdout.isTTY) {

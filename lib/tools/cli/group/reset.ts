@@ -21,6 +21,8 @@ import { print, printJson, say, table } from '../shared/output.ts'
 import type { TopicPartitions } from '../shared/parsers.ts'
 import { groupFailure } from '../shared/group-failure.ts'
 import { parseOffsets, type ResetTarget, resetTarget } from './reset-plan.ts'
+import { requireComplete } from '../shared/incomplete.ts'
+import { gapInLag, groupLag } from '../../../client/admin/lag.ts'
 
 /** Previews the group's new offsets, and commits them if `--execute` is given. */
 export async function groupReset(groupId: string, flags: GroupResetFlags): Promise<void> {
@@ -50,6 +52,8 @@ async function reset(
   timeoutMs: number,
 ): Promise<void> {
   const { members, ...group } = await findGroup(cluster, groupId, flags, timeoutMs)
+  if (flags.allTopics === true && target.kind !== 'file')
+    requireComplete(gapInLag(await groupLag(cluster, groupId, timeoutMs)), 'cannot reset all topics')
   const plan = await makePlan(cluster, group, target, flags, timeoutMs)
   const rejection = members === 0 ? undefined : activeGroupFailure(groupId, members)
   const isExecuted = flags.execute === true

@@ -10,6 +10,8 @@ import { plural } from '../../../common/quantities.ts'
 import { print, printJson, say } from '../shared/output.ts'
 import { existingTopics } from '../../common/existing-topics.ts'
 import { type ExpectedElection, expectedElections } from './expected-elections.ts'
+import { topicsGap } from '../../../client/admin/views.ts'
+import { noteGap } from '../shared/incomplete.ts'
 
 /** Elects the preferred leaders. With `--unclean`, elects any live replica for partitions without a leader. */
 export async function leaderElect(flags: LeaderElectFlags): Promise<void> {
@@ -19,6 +21,7 @@ export async function leaderElect(flags: LeaderElectFlags): Promise<void> {
     const selected =
       flags.topics === undefined ? null : await partitionsOf(cluster, flags.topics, flags.partition, timeoutMs)
     const election = flags.unclean === true ? 'unclean' : 'preferred'
+    if (flags.dryRun === true && selected === null) noteGap(await topicsGap(cluster, 'topics', timeoutMs))
     if (flags.dryRun === true) return preview(await expectedElections(cluster, election, selected, timeoutMs), flags)
     const results = await electLeaders(cluster, election, selected, timeoutMs)
     const elected = results.filter(({ error }) => error === undefined)

@@ -3,8 +3,9 @@ import type { LogsFlags } from './flags.ts'
 import { open } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'
 import { logPath, olderLogPath } from '../../local-cluster/cluster-files.ts'
-import { requireNode, requireState } from '../../local-cluster/cluster-state.ts'
+import { requireNode, requireState, readState } from '../../local-cluster/cluster-state.ts'
 import { type LogLine, prettyLine, parseLine } from './log-lines.ts'
+import type { DirFlags } from '../shared/base-command.ts'
 
 /** Prints the last lines, and with `--follow` any new ones. `--json` prints the raw JSON lines. */
 export async function logs(nodeId: number | undefined, flags: LogsFlags): Promise<void> {
@@ -19,13 +20,26 @@ export async function logs(nodeId: number | undefined, flags: LogsFlags): Promis
   }
 }
 
+/** Returns a function that prints the lines that the nodes have logged since its last call, or since this call. */
+export async function followLogs(flags: DirFlags): Promise<(ids: readonly number[]) => Promise<void>> {
+  const tails = new Map<number, Tail>()
+  const tailOf = (id: number): Tail => {
+    const tail = tails.get(id) ?? new Tail(id, flags.dir)
+    tails.set(id, tail)
+    return tail
+  }
+  // "samsa up" repairs or reports a state that cannot be read.
+  for (const { id } of (await readState(flags.dir).catch(() => undefined))?.nodes ?? []) await tailOf(id).last(0)
+  return async (ids) => show((await Promise.all(ids.map((id) => tailOf(id).more()))).flat().sort(byTime), flags)
+}
+
 type TailLine = LogLine & { readonly nodeId: number }
 
 function byTime(a: TailLine, b: TailLine): number {
   return a.time - b.time
 }
 
-function show(lines: readonly TailLine[], flags: LogsFlags): void {
+function show(lines: readonly TailLine[], flags: DirFlags): void {
   if (lines.length === 0) return
   process.stdout.write(
     `${lines.map((line) => (flags.json === true ? line.text : prettyLine(line, line.nodeId))).join('\n')}\n`,

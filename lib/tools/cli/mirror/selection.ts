@@ -10,6 +10,11 @@ import { readTopicStates } from '../../topics-file/topic-states.ts'
 import { say } from '../shared/output.ts'
 import { joinedTopics, requireRenamed } from '../shared/renames.ts'
 import type { RouteFlags } from './flags.ts'
+import { topicsGap } from '../../../client/admin/views.ts'
+import { noteGap } from '../shared/incomplete.ts'
+
+/** The sources whose hidden topics were reported. A running mirror selects its topics repeatedly. */
+const announced = new WeakSet<Cluster>()
 
 /** A topic of the source. */
 export interface SelectedTopic extends Migration {
@@ -39,6 +44,10 @@ export async function selectTopics(
     list(target, []),
   ])
   const all = [...new Set(flags.topics ?? listed.topics.flatMap(({ name, internal }) => (internal ? [] : name)))].sort()
+  if (flags.topics === undefined && !announced.has(source)) {
+    noteGap(await topicsGap(source, 'userTopics', timeoutMs))
+    announced.add(source)
+  }
   const included = all.filter((name) => flags.exclude?.includes(name) !== true)
   if (earlier.length === 0) requireRenamed(flags.rename, all)
   const selected = listed.clusterId === targetId ? withoutCopies(included, route, flags) : included

@@ -10,7 +10,7 @@ import { markedEnd, type MigrationState, obstacleTo } from '../../mirror/migrati
 import { hasOpenTransaction, lagOf, type PartitionProgress, readProgress } from '../../mirror/progress.ts'
 import { partitionName, type Route } from '../../mirror/route.ts'
 import type { TopicFailure } from '../../mirror/topic-failure.ts'
-import { print, printJson, say, sayFailure, table } from '../shared/output.ts'
+import { print, printJson, say, table, reportFailure } from '../shared/output.ts'
 import { warningText, withAdvice } from './advice.ts'
 import { withRoute } from './clusters.ts'
 import type { RouteFlags } from './flags.ts'
@@ -80,7 +80,7 @@ export function mirrorStatus(flags: RouteFlags): Promise<number> {
         print(`A transaction is open in ${partitionName(open)}, from offset ${open.offset} on.`)
     }
     for (const finding of findings) if (finding.exitCode === exit.ok) say(warningText(finding))
-    for (const failure of failures) sayFailure(failure, flags)
+    for (const failure of failures) reportFailure(failure, flags)
     return failures[0]?.exitCode ?? exit.ok
   })
 }

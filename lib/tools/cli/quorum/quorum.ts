@@ -25,6 +25,8 @@ import { metadataLag, quorumReplicas } from '../status/shared-view.ts'
 import type { ClientFlags } from '../shared/base-command.ts'
 import { duration, plural } from '../../../common/quantities.ts'
 import { print, printJson, styled, table } from '../shared/output.ts'
+import { unlessAlreadyDone } from '../../common/change.ts'
+import { ResponseError } from '../../../client/errors.ts'
 
 /** Shows leader, voters and observers, with their positions. */
 export async function quorumDescribe(flags: QuorumDescribeFlags): Promise<void> {
@@ -96,7 +98,12 @@ export async function quorumAddVoter(text: string, flags: DryRunFlags): Promise<
       const notChecked = ['whether it has caught up with the metadata log', permission]
       return showPreview({ json, would: [`make node ${voter.id} a voter.`], notChecked }, flags)
     }
-    await addRaftVoter(cluster, voter, timeoutMs)
+    await addRaftVoter(cluster, voter, timeoutMs).catch(async (error: unknown) => {
+      if (!(error instanceof ResponseError) || error.error !== 'DUPLICATE_VOTER') throw error
+      // Another process may have been faster, but a voter with another directory is a different replica.
+      const { voters } = await describeQuorum(cluster, timeoutMs)
+      if (!voters.some(({ id, directoryId }) => id === voter.id && directoryId === voter.directoryId)) throw error
+    })
     await storeVote(flags, voter.id, true)
     return showVoters(cluster, flags, timeoutMs, `Node ${voter.id} is now a voter`)
   })
@@ -119,7 +126,9 @@ export async function quorumRemoveVoter(text: string, flags: DryRunFlags): Promi
       const json = { leaderId, leaderEpoch, voters: voters.flatMap((replica) => (replica.id === id ? [] : replica.id)) }
       return showPreview({ json, would: [`make node ${id} an observer.`], notChecked: [permission] }, flags)
     }
-    await removeRaftVoter(cluster, id, given?.directoryId ?? member?.directoryId ?? '', timeoutMs)
+    const directoryId = given?.directoryId ?? member?.directoryId ?? ''
+    const removal = removeRaftVoter(cluster, id, directoryId, timeoutMs)
+    await (directoryId === member?.directoryId ? unlessAlreadyDone('VOTER_NOT_FOUND', removal) : removal)
     await storeVote(flags, id, false)
     return showVoters(cluster, flags, timeoutMs, `Node ${id} is no longer a voter`)
   })

@@ -21,12 +21,13 @@ import { replicaProgress } from './progress.ts'
 import { expectedRejections } from './expected-rejections.ts'
 import { formatPartitionKey, keysIn, rejectionFailure, type MoveStates, waitForMoves } from './execution.ts'
 import { setThrottleRate, removeThrottle, setThrottle, throttleRate } from './throttle.ts'
-import { assignmentsOf, requestedMoves, requestsPlan } from '../../reassign/requested-plan.ts'
+import { assignmentsOf, requestedMoves, requestsPlan, type PlanFlags } from '../../reassign/requested-plan.ts'
+import { noteGap, requireVisibleReplicas } from '../shared/incomplete.ts'
 
 /** Prints the moves that the flags would cause. */
 export async function reassignPlan(flags: ReassignPlanFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
-    const moves = await requestedMoves(cluster, flags, timeoutMs)
+    const moves = await plannedMoves(cluster, flags, timeoutMs)
     if (flags.json === true) printJson(planJson(moves))
     else if (moves.length === 0) say('No replica needs to move.')
     else {
@@ -65,7 +66,7 @@ export async function reassignExecute(file: string | undefined, flags: ReassignE
   const plan = file === undefined ? undefined : parsePlan(await readText(file), file)
   return withCluster(flags, async (cluster, timeoutMs) => {
     const moves =
-      plan === undefined ? await requestedMoves(cluster, flags, timeoutMs) : await movesOf(cluster, plan, timeoutMs)
+      plan === undefined ? await plannedMoves(cluster, flags, timeoutMs) : await movesOf(cluster, plan, timeoutMs)
     if (moves.length === 0) {
       if (flags.json === true) printJson({ partitions: [], throttle: null })
       else say('No replica needs to move.')
@@ -93,6 +94,13 @@ export async function reassignExecute(file: string | undefined, flags: ReassignE
     showExecuted(moves, rejections, states, flags)
     return exitCodeOf(rejections, states, flags)
   })
+}
+
+/** Returns the moves that the flags request. Without `--topics`, the user must see every replica that may move. */
+async function plannedMoves(cluster: Cluster, flags: PlanFlags, timeoutMs: number): Promise<readonly Move[]> {
+  const nodes = (flags.brokers ?? flags.replicationFactor) === undefined ? flags.drain : undefined
+  if (flags.topics === undefined) noteGap(await requireVisibleReplicas(cluster, nodes, timeoutMs))
+  return requestedMoves(cluster, flags, timeoutMs)
 }
 
 function previewMoves(moves: readonly Move[], flags: ReassignExecuteFlags): void {

@@ -8,7 +8,8 @@ import { defaultDir, newClusterDir, statePath } from '../../local-cluster/cluste
 import { seconds } from './parsers.ts'
 import type { ComputedFlags } from '../target/resolve.ts'
 import { setClosedOutputRule } from './closed-output.ts'
-import { closedOutputRule, effectOnCluster } from './effects.ts'
+import { closedOutputRule, effectOnCluster, outputKind } from './effects.ts'
+import { setOutputKind } from './json-result.ts'
 
 /** A command builder. Each call extends the types of the arguments and flags that the handler receives. */
 export interface CliCommand<Args extends readonly unknown[] = [], Flags = object> {
@@ -54,7 +55,7 @@ export interface CliCommand<Args extends readonly unknown[] = [], Flags = object
     option: TypedOption<Usage, Preset, Default, Value, Mandatory, Choices>,
   ): CliCommand<Args, InferOptions<Flags, Usage, Default, Value, Mandatory, Preset, Choices>>
   /** Adds the options for connecting to a cluster and for the output format. */
-  clientOptions(): CliCommand<Args, Flags & ClientFlags>
+  clientOptions(timeout?: TimeoutOption): CliCommand<Args, Flags & ClientFlags>
   /** Adds `--dry-run`, which makes the command report its changes without applying them. */
   dryRunOption(help?: string): CliCommand<Args, Flags & { readonly dryRun?: true }>
   /** Adds `--dir` and the output options. Without `defaultValue`, the directory is searched for at run time. */
@@ -89,7 +90,13 @@ export const profileOption = [
   'cluster saved with "samsa profile" (default: SAMSA_PROFILE)',
 ] as const
 
-const clientOptions = (command: CliCommand) =>
+/** The help and the default of `--timeout`. */
+interface TimeoutOption {
+  readonly help: string
+  readonly seconds: number
+}
+
+const clientOptions = (command: CliCommand, timeout: TimeoutOption = { help: 'how long to retry', seconds: 15 }) =>
   command
     .option('-b, --bootstrap <addresses>', 'HOST:PORT[,HOST:PORT]… (default: SAMSA_BOOTSTRAP, else see --dir)')
     .addOption(new Option('--bootstrap-server <addresses>').hideHelp())
@@ -99,7 +106,7 @@ const clientOptions = (command: CliCommand) =>
     )
     .option(...profileOption)
     .option('--dir <path>', `directory of a local cluster ${defaultDirHelp}`)
-    .option('--timeout <seconds>', 'how long to retry', seconds, 15)
+    .option('--timeout <seconds>', timeout.help, seconds, timeout.seconds)
     .option('--json', 'print JSON')
     .option('--verbose', 'on failure, show the protocol error and the broker that sent it')
 
@@ -125,8 +132,8 @@ export class SamsaCommand extends Command {
     return new SamsaCommand(name)
   }
 
-  clientOptions(): this {
-    clientOptions(this.declared)
+  clientOptions(timeout?: TimeoutOption): this {
+    clientOptions(this.declared, timeout)
     return this
   }
 
@@ -167,6 +174,7 @@ export class SamsaCommand extends Command {
       const flags = { ...this.opts<ClientFlags>(), ...this.#directoryFlags() }
       const invocation = { ...flags, operands: this.args }
       setClosedOutputRule(closedOutputRule(name, invocation))
+      setOutputKind(outputKind(name, invocation))
       const run = (await load()) as (...args: readonly unknown[]) => Promise<number | undefined>
       const work = async (given: ClientFlags) => (await run(...first, ...args.slice(0, -2), given)) ?? exit.ok
       if (name.startsWith('chaos ') && effectOnCluster(name, invocation) === 'destroys')

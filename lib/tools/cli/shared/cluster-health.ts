@@ -3,7 +3,8 @@ import { describeQuorum, type QuorumDescription } from '../../../client/admin/qu
 import { type QuorumLiveness, quorumLiveness, type RequiredFetch } from '../../../client/admin/quorum-liveness.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { ClientError, ResponseError } from '../../../client/errors.ts'
-import { failureOf } from '../../common/failure.ts'
+import { failureOf, exit, Failure } from '../../common/failure.ts'
+import { noControllerText } from '../../../common/health/problems.ts'
 
 /**
  * The state of the metadata quorum. `noLeader` means that the responding broker cannot reach an active controller, so
@@ -42,4 +43,16 @@ export async function quorumHealth(
       ? { kind: 'unknown', error }
       : { kind: 'noLeader', reason: failureOf(error).message.replace(/\.$/, '') }
   }
+}
+
+/** Throws Failure if there is no active controller, without which the metadata does not follow failures. */
+export async function requireController(
+  cluster: Cluster,
+  timeoutMs: number,
+): Promise<Exclude<QuorumHealth, { kind: 'noLeader' }>> {
+  const health = await quorumHealth(cluster, 'recent', timeoutMs)
+  if (health.kind !== 'noLeader') return health
+  throw new Failure(exit.unreachable, noControllerText(health.reason), {
+    advice: 'The state of brokers and partitions is unknown until a majority of the voters is running.',
+  })
 }

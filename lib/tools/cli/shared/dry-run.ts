@@ -41,3 +41,8 @@ export function rejectDryRunWithExecute({
   if (execute === true && dryRun === true)
     throw usageFailure('--dry-run and --execute cannot be used together.', 'Without --execute nothing is changed.')
 }
+
+/** Returns the mode in which a command runs its change. */
+export function modeOf({ dryRun }: DryRunFlags): 'validate' | 'perform' {
+  return dryRun === true ? 'validate' : 'perform'
+}

@@ -5,6 +5,7 @@
 import { assert } from '../../../common/assert.ts'
 import { faultsIn, repairs } from '../../../common/fault-table.ts'
 import { isDiskLoss } from '../../chaos/core/schedule.ts'
+import type { OutputKind } from './json-result.ts'
 
 /**
  * A command `destroys` if it can remove data, offsets or permissions that no other command brings back. A command that
@@ -107,6 +108,7 @@ export const effects: Readonly<Record<string, Rule<Effect>>> = {
   'topic alter': byConfigs,
   ...reads('transaction', 'list', 'describe'),
   ...destroys('transaction', 'abort'),
+  ...reads('wait', 'healthy', 'topic', 'group', 'reassignment'),
   ...reads('user', 'list', 'settings'),
   ...changes('user', 'create'),
   ...destroys('user', 'password', 'delete'),
@@ -148,4 +150,19 @@ export function closedOutputRule(command: string, invocation: Invocation): Close
   const rule = deliveries[command] ?? false
   if (!(typeof rule === 'function' ? rule(invocation) : rule)) return 'finish'
   return effectOf(command, invocation) === 'reads' ? 'succeed' : 'fail'
+}
+
+/** The commands that print data, or that keep running after they have printed JSON. */
+const streams: Readonly<Record<string, Rule<boolean>>> = {
+  ...all(true, '', 'consume', 'sql', 'logs', 'top', 'storage dump', 'log dump', 'stream state', 'stream run'),
+  ...all(true, '', 'connect run', 'mirror run', 'exec', 'fixture', 'http', 'page', 'node start', 'chaos at'),
+  ...all<boolean>(({ watch }) => watch === true, '', 'lag', 'group lag'),
+  up: ({ foreground }) => foreground === true,
+}
+
+/** Returns the kind of output that a command prints. */
+export function outputKind(command: string, invocation: Invocation): OutputKind {
+  if (invocation['json'] !== true) return 'text'
+  const rule = streams[command] ?? false
+  return (typeof rule === 'function' ? rule(invocation) : rule) ? 'stream' : 'document'
 }

@@ -100,5 +100,6 @@ export function groupFailure(error: unknown, group: string): Failure {
     detail,
     cause: error,
     missing,
+    resource: group,
   })
 }

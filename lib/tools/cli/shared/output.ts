@@ -4,6 +4,7 @@ import { bytes, count, plural } from '../../../common/quantities.ts'
 import { type Failure, failureText } from '../../common/failure.ts'
 import { withAdvisedCluster } from './advised-commands.ts'
 import { wrapProse } from './prose.ts'
+import { recordFailure, writeJson } from './json-result.ts'
 
 /** Styles that the output uses. */
 export type Style = 'bold' | 'dim' | 'green' | 'yellow' | 'red'
@@ -26,7 +27,7 @@ export function printAdvice(text: string): void {
 
 /** Prints a JSON document as one line. */
 export function printJson(value: unknown): void {
-  process.stdout.write(`${JSON.stringify(value)}\n`)
+  writeJson(value)
 }
 
 /** Prints a message on stderr. */
@@ -37,6 +38,12 @@ export function say(text: string): void {
 /** Prints a failure on stderr. */
 export function sayFailure(failure: Failure, { verbose = false }: { readonly verbose?: boolean } = {}): void {
   say(failureText(failure, verbose).slice(0, -1))
+}
+
+/** Prints a failure that is part of the command's result, and adds it to the output of `--json`. */
+export function reportFailure(failure: Failure, flags: { readonly verbose?: boolean }): void {
+  sayFailure(failure, flags)
+  recordFailure(failure)
 }
 
 /** Formats rows as columns under a heading. Columns of numbers are aligned to the right. */

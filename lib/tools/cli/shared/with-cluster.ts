@@ -18,7 +18,7 @@ import {
   startAdvice,
   usageFailure,
 } from '../../common/failure.ts'
-import { sayFailure } from './output.ts'
+import { sayFailure, reportFailure } from './output.ts'
 import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { bootstrapText, type ClusterState } from '../../local-cluster/cluster-state.ts'
 import { queryFullDisks, hasDiskFullFault } from '../../local-cluster/full-disks.ts'
@@ -108,7 +108,7 @@ export async function withCluster<T>(
   const deps = await credentials()
   const cluster = new Cluster(options, { ...deps, clock: clock ?? deps.clock })
   try {
-    return await work(cluster, await untilConnected(cluster, timeoutMs))
+    return await work(cluster, flags.isPolling === true ? timeoutMs : await untilConnected(cluster, timeoutMs))
   } catch (error) {
     const failure = failureOf(error)
     const isRefused = error instanceof ClientError && error.kind === 'connect'
@@ -224,6 +224,6 @@ export async function nodesWithFullDisk(flags: TargetFlags): Promise<readonly nu
 
 /** Prints the failures of a command that operates on several items, and returns the exit code of the first failure. */
 export async function reportFailures(failures: readonly Failure[], flags: ClientFlags): Promise<number> {
-  for (const failure of failures) sayFailure(await withLikelyCause(failure, flags), flags)
+  for (const failure of failures) reportFailure(await withLikelyCause(failure, flags), flags)
   return failures[0]?.exitCode ?? exit.ok
 }

@@ -14,6 +14,7 @@ import { clusterFlagsOf, problemLines, stateCell, warningLines, outageLines } fr
 import { resolveTarget } from '../target/resolve.ts'
 import { dutiesOf, exitCodeOfWarnings, type NodeDuties, sharedView, type SharedView } from './shared-view.ts'
 import { scrubNotes } from './scrub-notes.ts'
+import { findMixedBootstrap, withMixedBootstrap } from './mixed-bootstrap.ts'
 
 /** A node. null means unknown or not applicable. */
 interface RemoteNode extends NodeDuties {
@@ -53,7 +54,9 @@ export function viewRemoteCluster(
   timeoutMs: number,
   local: readonly LocalProcess[] = [],
 ): Promise<RemoteView> {
-  return withHealth(cluster, { timeoutMs, requiredFetch: 'new', local }, (observation) => {
+  const mixed = findMixedBootstrap(cluster)
+  return withHealth(cluster, { timeoutMs, requiredFetch: 'new', local }, async (collected) => {
+    const observation = { ...collected, health: withMixedBootstrap(collected.health, await mixed) }
     const { denial, health, clusterId, quorum } = observation
     // Without the quorum, there is no way to tell whether the metadata is current.
     if (denial !== null) throw denial
@@ -95,6 +98,7 @@ function show(view: RemoteView, clusterFlag: string): void {
   const { clusterId, bootstrap, healthy, health, quorum, partitions, quarantine, stores, nodes } = view
   const trouble = health.rating === 'unknown' ? styled('in an unknown state', 'yellow') : styled('not healthy', 'red')
   print(`Cluster ${clusterId ?? '(no id)'} is ${healthy ? styled('healthy', 'green') : trouble}.`)
+  if (health.incomplete !== undefined) print(`  ${styled(health.incomplete, 'yellow')}`)
   for (const line of problemLines(health.problems, clusterFlag)) print(`  ${line}`)
   for (const line of outageLines(health)) print(`  ${line}`)
   for (const line of scrubNotes(stores)) print(line)

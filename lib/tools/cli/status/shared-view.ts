@@ -39,7 +39,7 @@ export interface NodeDuties {
   readonly replicas: number | null
 }
 
-export function sharedView({ health, quorum, topics, forks, nodes }: Observation): SharedView {
+export function sharedView({ health, quorum, topics, hiddenTopics, forks, nodes }: Observation): SharedView {
   return {
     health,
     healthy: health.rating === 'healthy',
@@ -52,7 +52,7 @@ export function sharedView({ health, quorum, topics, forks, nodes }: Observation
       highWatermark: quorum.highWatermark,
       voters: quorum.voters.map(({ id }) => id),
     },
-    partitions: topics && health.partitions && { topics: topics.length, ...health.partitions },
+    partitions: topics && health.partitions && { topics: topics.length + hiddenTopics, ...health.partitions },
     forks,
     quarantine: nodes.flatMap(({ quarantine }) => quarantine),
     stores: nodes.flatMap(({ store }) => store ?? []),

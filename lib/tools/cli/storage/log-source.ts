@@ -8,6 +8,8 @@ import { existingTopics } from '../../common/existing-topics.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import { exit, Failure, failureOf, noSuchPartition } from '../../common/failure.ts'
 import { withStoppedNode } from '../shared/stopped-directory.ts'
+import { topicsGap } from '../../../client/admin/views.ts'
+import { requireComplete } from '../shared/incomplete.ts'
 
 /** A replica on a node. */
 export interface StoredReplica {
@@ -57,6 +59,7 @@ export async function withLogs<T>(flags: LogFlags, work: (source: LogSource) => 
 function runningNodes(cluster: Cluster, flags: LogFlags, timeoutMs: number): LogSource {
   return {
     async find(topic, partition, onOffline) {
+      if (topic === undefined) requireComplete(await topicsGap(cluster, 'topics', timeoutMs), 'cannot read all logs')
       const topics = await existingTopics(cluster, topic === undefined ? null : [topic], timeoutMs)
       const partitions = topics[0]?.partitions.length ?? 0
       if (topic !== undefined && partition !== undefined && partition >= partitions)

@@ -15,6 +15,10 @@ import { isoTime } from '../shared/time.ts'
 import { withStoppedNode } from '../shared/stopped-directory.ts'
 import { type QuarantineEntry, quarantineOf, removeQuarantined } from '../../../client/admin/quarantine.ts'
 import { withCluster } from '../shared/with-cluster.ts'
+import { nodeNames } from '../../../common/enumeration.ts'
+import type { Gap } from '../../../client/admin/views.ts'
+import { noteGap } from '../shared/incomplete.ts'
+import { describeCluster } from '../../../client/admin/topics.ts'
 
 const idOf = ({ topicPartition }: QuarantinedLog): string => `${topicPartition.topicId}/${topicPartition.partition}`
 
@@ -22,7 +26,7 @@ const idOf = ({ topicPartition }: QuarantinedLog): string => `${topicPartition.t
 type Listed = Omit<QuarantineEntry, 'broker'> & { readonly broker?: number }
 
 /** Works on the quarantined logs of a directory or a cluster, and may delete some of them. */
-type Work = (logs: readonly Listed[], remove: (logs: readonly Listed[]) => Promise<void>) => Promise<void>
+type Work = (logs: readonly Listed[], remove: (logs: readonly Listed[]) => Promise<void>, gap?: Gap) => Promise<void>
 
 function withQuarantine(flags: QuarantineFlags, work: Work, open?: typeof inspectStoppedNode): Promise<void> {
   if (flags.data === undefined) return withRunningBrokers(flags, work)
@@ -40,8 +44,13 @@ function withQuarantine(flags: QuarantineFlags, work: Work, open?: typeof inspec
 
 function withRunningBrokers(flags: QuarantineFlags, work: Work): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
-    const { brokers } = await cluster.retry(timeoutMs, () => cluster.metadata([]))
+    const { brokers } = await describeCluster(cluster, timeoutMs)
+    const down = brokers.flatMap(({ id, fenced }) => (fenced && flags.node === undefined ? id : []))
+    const message = `This omits ${nodeNames(down)}. For a stopped node, pass its directory with --data.`
+    const gap = down.length === 0 ? undefined : ({ kind: 'unavailable', message } as const)
+    noteGap(gap)
     const ids = brokers
+      .filter(({ fenced }) => !fenced)
       .map(({ id }) => id)
       .filter((id) => id === (flags.node ?? id))
       .sort((a, b) => a - b)
@@ -50,14 +59,21 @@ function withRunningBrokers(flags: QuarantineFlags, work: Work): Promise<void> {
         advice: 'For a stopped node, pass its directory with --data.',
       })
     const logs = await Promise.all(ids.map((id) => quarantineOf(cluster, id)))
-    await work(logs.flat(), async (chosen) => {
-      for (const broker of ids) {
-        const own = chosen.filter((log) => log.broker === broker).map(({ id }) => id)
-        if (own.length > 0) await removeQuarantined(cluster, broker, own)
-      }
-    })
+    await work(
+      logs.flat(),
+      async (chosen) => {
+        for (const broker of ids) {
+          const own = chosen.filter((log) => log.broker === broker).map(({ id }) => id)
+          if (own.length > 0) await removeQuarantined(cluster, broker, own)
+        }
+      },
+      gap,
+    )
   })
 }
+
+const noLogsText = (gap: Gap | undefined): string =>
+  `There are no quarantined logs${gap === undefined ? '' : ' on the running brokers'}.`
 
 const logJson = (log: Listed): object => ({ ...log, maxTimestamp: log.maxTimestamp < 0 ? null : log.maxTimestamp })
 
@@ -78,9 +94,9 @@ function logTable(logs: readonly Listed[]): string {
 
 /** Lists the quarantined logs. */
 export async function quarantineList(flags: QuarantineFlags): Promise<void> {
-  const list: Work = async (logs) => {
-    if (flags.json === true) printJson({ logs: logs.map(logJson) })
-    else if (logs.length === 0) say('There are no quarantined logs.')
+  const list: Work = async (logs, _, gap) => {
+    if (flags.json === true) printJson({ logs: logs.map(logJson), incomplete: gap?.message })
+    else if (logs.length === 0) say(noLogsText(gap))
     else print(logTable(logs))
   }
   await withQuarantine(flags, list, inspectStoppedNode)
@@ -154,12 +170,12 @@ async function* dumpChunks(
 export async function quarantineRemove(id: string | undefined, flags: QuarantineRemoveFlags): Promise<void> {
   rejectDryRunWithExecute(flags)
   if ((id === undefined) === (flags.all !== true)) throw usageFailure('pass either the id of a log or --all.')
-  await withQuarantine(flags, async (all, remove) => {
+  await withQuarantine(flags, async (all, remove, gap) => {
     const logs = id === undefined ? all : select(all, id, flags.data)
     const executed = flags.execute === true
     if (executed) await remove(logs)
-    if (flags.json === true) return printJson({ executed, logs: logs.map(logJson) })
-    if (logs.length === 0) return say('There are no quarantined logs.')
+    if (flags.json === true) return printJson({ executed, logs: logs.map(logJson), incomplete: gap?.message })
+    if (logs.length === 0) return say(noLogsText(gap))
     print(logTable(logs))
     const count = plural(logs.length, 'log')
     say(executed ? `Removed ${count}.` : `Nothing was removed. Add --execute to delete ${count} permanently.`)

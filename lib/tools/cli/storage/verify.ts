@@ -5,6 +5,7 @@ import { exit } from '../../common/failure.ts'
 import { bytes, duration, plural } from '../../../common/quantities.ts'
 import { print, printJson, Progress, say, styled, table } from '../shared/output.ts'
 import { type LogSource, type StoredReplica, withLogs } from './log-source.ts'
+import { nodeNames } from '../../../common/enumeration.ts'
 
 /** The result for one replica. */
 interface VerifiedReplica extends StoredReplica {
@@ -26,7 +27,10 @@ export async function logVerify(target: TopicOrPartition | undefined, flags: Log
       )
     }
     const corrupt = verified.filter(({ faults }) => faults.length > 0)
-    if (flags.json === true) printJson({ logs: verified.map(({ nodeId, ...log }) => ({ ...log, node: nodeId })) })
+    const incomplete =
+      offline.size === 0 ? undefined : `The offline replicas on ${nodeNames([...offline.keys()])} were not verified.`
+    if (flags.json === true)
+      printJson({ logs: verified.map(({ nodeId, ...log }) => ({ ...log, node: nodeId })), incomplete })
     else if (verified.length === 0) say(offline.size === 0 ? 'There are no logs.' : 'No logs were verified.')
     else {
       const result = (faults: number): string =>

@@ -19,6 +19,8 @@ export interface ComputedFlags {
   readonly selectedProfile?: Profile | undefined
   /** Whether a read-only profile protects the selected cluster. */
   readonly isProtected?: boolean
+  /** Whether the command itself retries, and reports the delay, if no broker accepts a connection. */
+  readonly isPolling?: boolean
 }
 
 /** The flags that select a cluster. */

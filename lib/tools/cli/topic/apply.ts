@@ -12,6 +12,9 @@ import { plural } from '../../../common/quantities.ts'
 import { print, printJson, say } from '../shared/output.ts'
 import { reportFailures, withCluster } from '../shared/with-cluster.ts'
 import { planTable } from './plan-text.ts'
+import { viewTopics, type View } from '../../../client/admin/views.ts'
+import { noteGap } from '../shared/incomplete.ts'
+import { isHiddenTopic } from '../../../common/topic-names.ts'
 
 /** Prints the changes that the files require, and applies them. */
 export async function topicApply(files: readonly string[], flags: TopicApplyFlags): Promise<number> {
@@ -23,15 +26,20 @@ export async function topicApply(files: readonly string[], flags: TopicApplyFlag
     const { steps } = plan
     if (flags.json !== true && steps.length > 0) print(planTable(steps))
     printWarnings(plan)
+    const { visible: undeclared, gap } = await undeclaredTopics(cluster, declared, timeoutMs)
     const isCopying =
       !isDryRun && (plan.awaited.length > 0 || steps.some((step) => step.kind === 'replicas' && step.to > step.from))
     if (isCopying && flags.wait) say('Waiting for the new replicas; "samsa reassign status" shows the progress.')
     const failed = await executePlan(cluster, declared, plan, timeoutMs, isDryRun)
     const errors = failed.map(({ topic, failure }) => ({ name: topic, message: failure.message }))
-    if (flags.json === true) printJson({ dryRun: isDryRun, changes: steps, errors })
+    if (flags.json === true)
+      printJson({ dryRun: isDryRun, changes: steps, errors, undeclared, incomplete: gap?.message })
     else if (steps.length === 0 && failed.length === 0) say('All topics already match the files.')
     else if (isDryRun) say('Nothing was changed, because of --dry-run.')
     else if (failed.length === 0) say(`Done: ${plural(steps.length, 'change')}.`)
+    if (flags.json !== true && undeclared.length > 0)
+      say(`Not in the files, and left unchanged: ${isDryRun ? enumeration(undeclared) : shortList(undeclared)}.`)
+    if (isDryRun) noteGap(gap)
     if (isCopying && !flags.wait) say('New replicas are being copied; "samsa reassign status" shows the progress.')
     if (failed.length > 0) return reportFailures(failuresOf(failed), flags)
     return isDryRun && steps.length > 0 ? exit.conflict : exit.ok
@@ -71,6 +79,19 @@ export async function applyTopics(
   const plan = await planFor(cluster, fitted, { wait, warn }, timeoutMs)
   printWarnings(plan)
   return failuresOf(await executePlan(cluster, fitted, plan, timeoutMs, dryRun))
+}
+
+async function undeclaredTopics(
+  cluster: Cluster,
+  declared: readonly DeclaredTopic[],
+  timeoutMs: number,
+): Promise<View<string>> {
+  const names = new Set(declared.map(({ name }) => name))
+  const { visible, gap } = await viewTopics(cluster, 'userTopics', timeoutMs)
+  return {
+    visible: visible.flatMap((topic) => (isHiddenTopic(topic) || names.has(topic.name) ? [] : topic.name)).sort(),
+    gap,
+  }
 }
 
 function warn(message: string): void {

@@ -20,7 +20,7 @@ export function addTopic(program: CliCommand): void {
   declareTopicCreate(topic).handler(async () => (await load()).topicCreate)
   declareTopicList(topic).handler(async () => (await load()).topicList)
   declareTopicDescribe(topic).handler(async () => (await import('./describe.ts')).topicDescribe)
-  declareTopicAlter(topic).handler(async () => (await load()).topicAlter)
+  declareTopicAlter(topic).handler(async () => (await import('./alter.ts')).topicAlter)
   addRemoval(topic)
   addTopicsFile(topic)
 }

@@ -1,12 +1,53 @@
-/** Plans `samsa topic empty` with `--until` or `--partition`. */
+/** Plans and deletes the ranges of `samsa topic empty`. */
 import type { Cluster } from '../../../client/cluster.ts'
 import { type Range, rangesUntil, wholeRanges } from '../../../client/consumer/ranges.ts'
-import { usageFailure } from '../../common/failure.ts'
+import { usageFailure, failureOf } from '../../common/failure.ts'
 import { parsePosition, partitionsOf } from '../consume/consume.ts'
 import type { TopicEmptyFlags } from './flags.ts'
+import { type Action, forEachResource, type Stage } from '../../common/change.ts'
+import { checkRemovable } from '../../topics-file/stages.ts'
+import { deleteRecords } from '../../../client/admin/topics.ts'
+
+/** Returns the stage that deletes records. Its validation asks every leader for offsets, and fills `ranges`. */
+export function emptyingStage(
+  cluster: Cluster,
+  names: readonly string[],
+  flags: TopicEmptyFlags,
+  timeoutMs: number,
+): { readonly stage: Stage; readonly ranges: readonly Range[] } {
+  const ranges: Range[] = []
+  const isWhole = (flags.until ?? flags.partition) === undefined
+  const plan = async (topics: readonly string[]): Promise<void> => {
+    for (const range of await deletedRanges(cluster, topics, flags, timeoutMs)) ranges.push(range)
+  }
+  const validate: Action = async (selected, settle) => {
+    const removable = new Set(selected)
+    await checkRemovable(cluster, timeoutMs)(selected, (name, error) => {
+      removable.delete(name)
+      settle(name, error)
+    })
+    // A place or a partition must be valid for all topics together.
+    await (isWhole ? forEachResource((name) => plan([name]))([...removable], settle) : plan([...removable]))
+  }
+  const perform = forEachResource(async (name) => {
+    const own = ranges.filter(({ topic, from, to }) => topic === name && (isWhole || from < to))
+    const results = await Promise.allSettled(
+      own.map(({ partition, to }) => deleteRecords(cluster, name, partition, isWhole ? -1 : to, timeoutMs)),
+    )
+    const rejected = results.find((result) => result.status === 'rejected')
+    if (rejected === undefined) return
+    const failure = failureOf(rejected.reason, name)
+    const done = own.flatMap(({ partition }, index) => (results[index]?.status === 'fulfilled' ? partition : []))
+    if (done.length === 0) throw failure
+    throw failure.with({
+      message: `topic "${name}" was emptied only in these partitions: ${done.join(', ')}. ${failure.message}`,
+    })
+  })
+  return { stage: { part: 'records', names, isIrreversible: true, isAtomic: false, validate, perform }, ranges }
+}
 
 /** Returns the offsets to delete in each selected partition. Throws Failure. */
-export async function deletedRanges(
+async function deletedRanges(
   cluster: Cluster,
   topics: readonly string[],
   { until = 'end', partition: selected }: TopicEmptyFlags,

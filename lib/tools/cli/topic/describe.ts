@@ -16,14 +16,20 @@ import { print, printJson, say, styled, table } from '../shared/output.ts'
 import { type PartitionProblems, problemsOf } from '../../../common/partition-problems.ts'
 import { noTopicsText, topicJson } from './format.ts'
 import { isHiddenTopic } from '../../../common/topic-names.ts'
-import { rejectKafkaPatterns } from '../shared/kafka-tools.ts'
+import { topicsGap } from '../../../client/admin/views.ts'
+import { noteGap } from '../shared/incomplete.ts'
+import { selectTopics } from './selection.ts'
+import { requireController } from '../shared/cluster-health.ts'
 
 /** Shows some or all topics: partitions with leaders, replicas and offsets, and configs that are set. */
-export async function topicDescribe(names: readonly string[], flags: TopicDescribeFlags): Promise<number> {
+export async function topicDescribe(words: readonly string[], flags: TopicDescribeFlags): Promise<number> {
   const filters = (['underReplicated', 'offline', 'underMinIsr'] as const).filter((filter) => flags[filter] === true)
   const isFiltered = filters.length > 0
   return withCluster(flags, async (cluster, timeoutMs) => {
-    if (flags.kafkaNames === true) await rejectKafkaPatterns(names, cluster, timeoutMs)
+    const gap = words.length > 0 ? undefined : await topicsGap(cluster, isFiltered ? 'topics' : 'userTopics', timeoutMs)
+    noteGap(gap)
+    const { names, incomplete = gap?.message } = await selectTopics(cluster, words, flags, timeoutMs)
+    if (isFiltered) await requireController(cluster, timeoutMs)
     const topics = await describeTopics(cluster, names.length === 0 ? null : names, timeoutMs)
     const order = names.length === 0 ? topics.map(({ name }) => name).sort() : names
     const selected = order.flatMap((name) =>
@@ -48,9 +54,9 @@ export async function topicDescribe(names: readonly string[], flags: TopicDescri
       )
       described.push(...shown.filter(({ partitionList }) => !isFiltered || partitionList.length > 0))
     }
-    if (flags.json === true) printJson({ topics: described })
+    if (flags.json === true) printJson({ topics: described, incomplete })
     else if (described.length > 0) print(described.map(describedText).join('\n\n'))
-    else if (names.length === 0 && !isFiltered) say(noTopicsText(flags))
+    else if (names.length === 0 && !isFiltered) say(noTopicsText(incomplete))
     else if (selected.length > 0) say('No partition matches.')
     const missing = topics
       .filter(({ error }) => error !== 'NONE')

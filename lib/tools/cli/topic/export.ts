@@ -5,6 +5,8 @@ import { withCluster } from '../shared/with-cluster.ts'
 import { printJson } from '../shared/output.ts'
 import { readTopicStates } from '../../topics-file/topic-states.ts'
 import { topicsFile, topicsYaml } from '../../topics-file/write.ts'
+import { topicsGap } from '../../../client/admin/views.ts'
+import { noteGap } from '../shared/incomplete.ts'
 
 /** Prints all non-internal topics as a topics file. */
 export async function topicExport(flags: ClientFlags): Promise<void> {
@@ -13,5 +15,6 @@ export async function topicExport(flags: ClientFlags): Promise<void> {
     const file = topicsFile([...states.values()].filter(({ name }) => name !== schemasTopic))
     if (flags.json === true) printJson(file)
     else process.stdout.write(topicsYaml(file))
+    noteGap(await topicsGap(cluster, 'userTopics', timeoutMs))
   })
 }

@@ -29,6 +29,7 @@ export const declareTopicList = (topic: CliCommand) =>
   topic
     .command('list')
     .description('list topics')
+    .argument('[patterns...]', 'only topics that match a pattern in quotes, such as "test-*"')
     .option('--internal', 'include internal topics')
     .option('-q, --quiet', 'print names only')
     .clientOptions()
@@ -39,14 +40,17 @@ export type TopicListFlags = FlagsOf<typeof declareTopicList>
 export const declareTopicAlter = (topic: CliCommand) =>
   topic
     .command('alter')
-    .description('add partitions to topics, or set configs')
-    .argument('<names...>', 'names of the topics', distinct)
+    .description('add partitions to topics, or change their replication factor or configs')
+    .argument('<names...>', 'names of the topics, or patterns in quotes, such as "test-*"', distinct)
     .addOption(new Option(kafkaNamesFlag).hideHelp())
     .option('-p, --partitions <count>', 'new total number of partitions', integer(1, 0x7fffffff))
+    .option('-r, --replication-factor <count>', 'new number of replicas of each partition', integer(1, 32767))
     .option('-c, --config <key=value>', 'config to set, such as retention.ms=7d; can be repeated', configEntry)
+    .option('--no-wait', 'do not wait until new replicas have copied their records')
+    .option('-y, --yes', 'do not ask for confirmation when a pattern is used')
     .dryRunOption()
     .clientOptions()
-    .examples('samsa topic alter orders --partitions 12')
+    .examples('samsa topic alter orders --partitions 12', "samsa topic alter 'logs-*' --replication-factor 3 --yes")
 
 export type TopicAlterFlags = FlagsOf<typeof declareTopicAlter>
 
@@ -94,7 +98,7 @@ export const declareTopicDescribe = (topic: CliCommand) =>
   topic
     .command('describe')
     .description('show partitions, leaders, replicas, offsets and configs of topics')
-    .argument('[names...]', 'names of the topics (default: all)', distinct)
+    .argument('[names...]', 'names of the topics, or patterns in quotes (default: all)', distinct)
     .option('--under-replicated', 'only partitions with replicas that are out of sync')
     .option('--offline', 'only partitions without a leader')
     .option(

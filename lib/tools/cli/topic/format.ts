@@ -1,7 +1,7 @@
 /** Formats topics as text and JSON. */
-import type { Outcome } from '../../../client/admin/changes.ts'
-import type { ClientFlags } from '../shared/base-command.ts'
 import { isHiddenTopic } from '../../../common/topic-names.ts'
+import { type Failure, kafkaErrorOf } from '../../common/failure.ts'
+import { messageOf } from '../../../common/errors.ts'
 
 interface TopicShape {
   readonly name: string
@@ -27,16 +27,17 @@ export function replicationFactorOf({ partitions }: Pick<TopicShape, 'partitions
 }
 
 /** Returns the message to print when there are no topics to list. */
-export function noTopicsText({ commandConfig }: Pick<ClientFlags, 'commandConfig'>): string {
-  return commandConfig === undefined
+export function noTopicsText(incomplete: string | undefined): string {
+  return incomplete === undefined
     ? 'There are no topics yet. "samsa topic create NAME" creates one.'
     : 'There are no topics, or none that this user may see.'
 }
 
 /** Changes that failed unexpectedly, as `--json` prints them. */
-export function errorsJson(outcomes: readonly Outcome<unknown>[], expected: readonly Outcome<unknown>[]) {
-  return outcomes.flatMap((outcome) => {
-    if (outcome.error === undefined || expected.includes(outcome)) return []
-    return [{ name: outcome.name, error: outcome.error.error, message: outcome.error.message }]
-  })
+export function errorsJson(failures: readonly (readonly [name: string, Failure])[]) {
+  return failures.map(([name, failure]) => ({
+    name,
+    error: kafkaErrorOf(failure),
+    message: messageOf(failure.cause ?? failure),
+  }))
 }

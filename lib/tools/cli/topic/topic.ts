@@ -1,20 +1,22 @@
-/** `samsa topic create|list|alter` */
+/** `samsa topic create|list` */
 import type { TopicCreateFlags } from './flags.ts'
 import type { TopicListFlags } from './flags.ts'
-import type { TopicAlterFlags } from './flags.ts'
-import { type Outcome, throwError } from '../../../client/admin/changes.ts'
-import { alterConfigs } from '../../../client/admin/configs.ts'
-import { createPartitions, createTopics } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { untilWritable } from '../../common/writable-topics.ts'
-import { exit, Failure, failureOf, protocolError, usageFailure } from '../../common/failure.ts'
+import { failureOf, kafkaErrorOf, type Failure } from '../../common/failure.ts'
 import { plural } from '../../../common/quantities.ts'
-import { showPreview } from '../shared/dry-run.ts'
+import { showPreview, modeOf } from '../shared/dry-run.ts'
 import { print, printJson, say, table } from '../shared/output.ts'
 import { reportFailures, withCluster } from '../shared/with-cluster.ts'
 import { errorsJson, noTopicsText, replicationFactorOf, topicJson } from './format.ts'
 import { isHiddenTopic } from '../../../common/topic-names.ts'
-import { rejectKafkaPatterns } from '../shared/kafka-tools.ts'
+import { runChange } from '../../common/change.ts'
+import { creationStage } from '../../topics-file/stages.ts'
+import { regexOf } from './selection.ts'
+import { viewTopics } from '../../../client/admin/views.ts'
+import { noteGap } from '../shared/incomplete.ts'
+import { ResponseError } from '../../../client/errors.ts'
+import { existingTopics } from '../../common/existing-topics.ts'
 
 /** Creates topics, and waits until they are writable. */
 export async function topicCreate(names: readonly string[], flags: TopicCreateFlags): Promise<number> {
@@ -23,21 +25,34 @@ export async function topicCreate(names: readonly string[], flags: TopicCreateFl
     const partitions = flags.partitions ?? -1
     const replicationFactor = flags.replicationFactor ?? -1
     const requested = names.map((name) => ({ name, partitions, replicationFactor, configs }))
-    const outcomes = await createTopics(cluster, requested, timeoutMs, flags.dryRun)
-    const existing = outcomes.filter(
-      ({ error }) => error === undefined || (flags.ifNotExists === true && error.error === 'TOPIC_ALREADY_EXISTS'),
+    const rejected = await runChange([creationStage(cluster, requested, timeoutMs)], modeOf(flags))
+    const unexpected = new Map(
+      [...rejected].filter(
+        ([, failure]) => flags.ifNotExists !== true || kafkaErrorOf(failure) !== 'TOPIC_ALREADY_EXISTS',
+      ),
     )
+    const errors = errorsJson([...unexpected])
+    const failures = await Promise.all(
+      Array.from(unexpected, ([name, failure]) => createFailure(cluster, name, failure, flags)),
+    )
+    const created = new Set(names.filter((name) => !rejected.has(name)))
     if (flags.dryRun === true) {
-      const valid = outcomes.filter(({ error }) => error === undefined).map(({ name }) => name)
-      const would = valid.map((name) => `create topic "${name}".`)
-      showPreview({ json: { topics: valid, errors: errorsJson(outcomes, existing) }, would, notChecked: [] }, flags)
-      return reportFailures(await failuresOf(cluster, outcomes, existing, flags), flags)
+      const would = Array.from(created, (name) => `create topic "${name}".`)
+      showPreview({ json: { topics: [...created], errors }, would, notChecked: [] }, flags)
+      return reportFailures(failures, flags)
     }
-    const topics = await untilWritable(cluster, new Map(existing.map(({ name }) => [name, 1])), timeoutMs)
-    const created = new Set(outcomes.filter(({ error }) => error === undefined).map(({ name }) => name))
+    const existing = names.filter((name) => !unexpected.has(name))
+    const topics = await untilWritable(cluster, new Map(existing.map((name) => [name, 1])), timeoutMs).catch(
+      (error: unknown) => {
+        if (!(error instanceof ResponseError) || error.error !== 'LEADER_NOT_AVAILABLE') throw error
+        // One offline topic must not hide the creation of the others.
+        failures.push(failureOf(error).with({ resource: error.about.topic }))
+        return existingTopics(cluster, existing, timeoutMs)
+      },
+    )
     if (flags.json === true) {
       const topicList = topics.map((topic) => ({ ...topicJson(topic), created: created.has(topic.name) }))
-      printJson({ topics: topicList, errors: errorsJson(outcomes, existing) })
+      printJson({ topics: topicList, errors })
     } else {
       for (const topic of topics) {
         const shape = `${plural(topic.partitions.length, 'partition')}, ${plural(replicationFactorOf(topic), 'replica')}`
@@ -48,26 +63,17 @@ export async function topicCreate(names: readonly string[], flags: TopicCreateFl
         )
       }
     }
-    return reportFailures(await failuresOf(cluster, outcomes, existing, flags), flags)
+    return reportFailures(failures, flags)
   })
-}
-
-function failuresOf(
-  cluster: Cluster,
-  outcomes: readonly Outcome<unknown>[],
-  expected: readonly Outcome<unknown>[],
-  flags: TopicCreateFlags,
-): Promise<readonly Failure[]> {
-  const failures = outcomes.filter((outcome) => !expected.includes(outcome))
-  return Promise.all(failures.map((outcome) => createFailure(cluster, outcome, flags)))
 }
 
 async function createFailure(
   cluster: Cluster,
-  { name, error }: Outcome<unknown>,
+  name: string,
+  failure: Failure,
   flags: TopicCreateFlags,
 ): Promise<Failure> {
-  if (error?.error === 'INVALID_REPLICATION_FACTOR') {
+  if (kafkaErrorOf(failure) === 'INVALID_REPLICATION_FACTOR') {
     const alive = (await cluster.metadata([])).brokers.map(({ id }) => id)
     const replicationFactor = flags.replicationFactor
     if (replicationFactor !== undefined && replicationFactor > alive.length) {
@@ -75,24 +81,29 @@ async function createFailure(
         alive.length === 1
           ? `1 broker is alive (${alive.join()})`
           : `${alive.length} brokers are alive (${alive.join(', ')})`
-      const detail = protocolError(error)
-      return new Failure(exit.failed, `topic "${name}" needs ${replicationFactor} replicas, but ${brokers}.`, {
+      return failure.with({
+        message: `topic "${name}" needs ${replicationFactor} replicas, but ${brokers}.`,
         advice: `Start more nodes, or use --replication-factor ${alive.length}.`,
-        detail,
       })
     }
   }
-  return failureOf(error, name)
+  return failure
 }
 
-/** Lists topics. */
-export async function topicList(flags: TopicListFlags): Promise<void> {
+/** Lists all topics, or those that match any of the patterns. */
+export async function topicList(patterns: readonly string[], flags: TopicListFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
-    const { topics } = await cluster.retry(timeoutMs, () => cluster.metadata(null))
-    const shown = topics.filter((topic) => flags.internal === true || !isHiddenTopic(topic)).sort(byName)
-    if (flags.json === true) printJson({ topics: shown.map(topicJson) })
+    const { visible, gap } = await viewTopics(cluster, flags.internal === true ? 'topics' : 'userTopics', timeoutMs)
+    const expressions = (patterns.length === 0 ? ['*'] : patterns).map(regexOf)
+    const shown = visible
+      .filter((topic) => flags.internal === true || !isHiddenTopic(topic))
+      .filter(({ name }) => expressions.some((expression) => expression.test(name)))
+      .sort(byName)
+    // The message for an empty table already mentions the permissions.
+    if (gap?.kind === 'hidden' || shown.length + patterns.length > 0 || (flags.json ?? flags.quiet)) noteGap(gap)
+    if (flags.json === true) printJson({ topics: shown.map(topicJson), incomplete: gap?.message })
     else if (flags.quiet === true) for (const { name } of shown) print(name)
-    else if (shown.length === 0) say(noTopicsText(flags))
+    else if (shown.length === 0) say(patterns.length > 0 ? 'No topic matches.' : noTopicsText(gap?.message))
     else
       print(
         table(
@@ -100,59 +111,6 @@ export async function topicList(flags: TopicListFlags): Promise<void> {
           shown.map((topic) => [topic.name, topic.partitions.length, replicationFactorOf(topic)]),
         ),
       )
-  })
-}
-
-/** Adds partitions to topics, or sets configs. */
-export async function topicAlter(names: readonly string[], flags: TopicAlterFlags): Promise<number> {
-  const { partitions, config = [] } = flags
-  if (partitions === undefined && config.length === 0)
-    throw usageFailure(
-      'there is nothing to change.',
-      'Use --partitions N (the new total), --config KEY=VALUE, or both.',
-    )
-  return withCluster(flags, async (cluster, timeoutMs) => {
-    if (flags.kafkaNames === true) await rejectKafkaPatterns(names, cluster, timeoutMs)
-    const failures: Failure[] = []
-    const altered: string[] = []
-    const { topics: before } = await cluster.retry(timeoutMs, () => cluster.metadata(names))
-    for (const name of names) {
-      try {
-        // Skip a topic that already has the requested count, so that the command is idempotent.
-        const hasRequestedCount = before.some((topic) => topic.name === name && topic.partitions.length === partitions)
-        if (partitions !== undefined && !hasRequestedCount)
-          throwError(await createPartitions(cluster, [{ name, count: partitions }], timeoutMs, flags.dryRun))
-        if (config.length > 0)
-          await alterConfigs(
-            cluster,
-            { type: 'topic', name },
-            config.map(([key, value]) => ({ name: key, value })),
-            timeoutMs,
-            flags.dryRun,
-          )
-        altered.push(name)
-      } catch (error) {
-        failures.push(failureOf(error, name))
-      }
-    }
-    if (flags.dryRun === true) {
-      const would = altered.flatMap((name) => {
-        const now = before.find((topic) => topic.name === name)?.partitions.length
-        const growth = partitions === undefined || partitions === now ? [] : [`${now} to ${partitions} partitions`]
-        const changes = [...growth, ...config.map(([key, value]) => `${key}=${value}`)]
-        return changes.length === 0 ? [] : `alter topic "${name}": ${changes.join(', ')}.`
-      })
-      showPreview({ json: { topics: altered }, would, notChecked: [] }, flags)
-      return reportFailures(failures, flags)
-    }
-    const topics = await untilWritable(cluster, new Map(altered.map((name) => [name, partitions ?? 1])), timeoutMs)
-    if (flags.json === true) printJson({ topics: topics.map(topicJson) })
-    else {
-      const set = config.map(([key, value]) => `, ${key}=${value}`).join('')
-      for (const { name, partitions: now } of topics)
-        print(`Altered topic "${name}": ${plural(partitions ?? now.length, 'partition')}${set}.`)
-    }
-    return reportFailures(failures, flags)
   })
 }
 

@@ -1,6 +1,6 @@
 /** Counts the records that share groups have not finished, and would lose if their topic were deleted. */
 import { listGroups } from '../../../client/admin/groups.ts'
-import { groupLags, totalLag } from '../../../client/admin/lag.ts'
+import { groupLags, knownLag } from '../../../client/admin/lag.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { KafkaError } from '../../../client/errors.ts'
 import { withTimeLimit } from '../../../client/time-limit.ts'
@@ -23,7 +23,7 @@ export async function unfinishedRecords(cluster: Cluster, topics: readonly strin
     const lags = ids.length === 0 ? [] : await groupLags(cluster, ids, limitMs)
     return lags.flatMap(({ name: group, result }) =>
       topics.flatMap((topic) => {
-        const records = totalLag(result?.partitions.filter((partition) => partition.topic === topic) ?? []) ?? 0
+        const records = knownLag(result?.partitions.filter((partition) => partition.topic === topic) ?? []) ?? 0
         return records === 0 ? [] : [{ topic, group, records }]
       }),
     )

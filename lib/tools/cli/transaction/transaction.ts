@@ -14,14 +14,18 @@ import { withCluster } from '../shared/with-cluster.ts'
 import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import { duration } from '../../../common/quantities.ts'
 import { print, printJson, say, table } from '../shared/output.ts'
+import { transactionsGap } from '../../../client/admin/views.ts'
+import { noteGap, finishList } from '../shared/incomplete.ts'
 
 /** Lists transactions. */
 export async function transactionList(flags: TransactionListFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     const all = await listTransactions(cluster, timeoutMs)
     const listed = flags.all === true ? all : all.filter(isOpenTransaction)
-    if (flags.json === true) printJson({ transactions: listed.map(toJson) })
-    else if (listed.length === 0) say('No transaction is open.')
+    const gap = await transactionsGap(cluster, timeoutMs)
+    noteGap(gap)
+    if (flags.json === true) printJson({ transactions: listed.map(toJson), incomplete: gap?.message })
+    else if (listed.length === 0) say(gap === undefined ? 'No transaction is open.' : 'No open transaction was found.')
     else {
       print(
         table(
@@ -52,7 +56,9 @@ export async function transactionDescribe(ids: readonly string[], flags: ClientF
     if (flags.json === true) printJson({ transactions: selected.map(toJson) })
     else for (const transaction of selected) print(describedText(transaction))
     const missing = ids.find((id) => !selected.some(({ transactionalId }) => transactionalId === id))
-    if (missing !== undefined) throw noSuchTransaction(missing)
+    if (missing === undefined) return
+    finishList(await transactionsGap(cluster, timeoutMs))
+    throw noSuchTransaction(missing)
   })
 }
 
@@ -66,6 +72,7 @@ export async function transactionAbort(id: string | undefined, flags: Transactio
     const selected = all.find(({ transactionalId, producerId, state }) =>
       id === undefined ? producerId === producer && state === 'Hanging' : transactionalId === id,
     )
+    if (selected === undefined) finishList(await transactionsGap(cluster, timeoutMs))
     if (selected === undefined)
       throw id === undefined ? notFound(`producer ${producer} has no hanging transaction.`) : noSuchTransaction(id)
     if (flags.dryRun === true) {

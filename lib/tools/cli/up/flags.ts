@@ -3,7 +3,7 @@ import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts
 import { configEntry } from '../shared/config-units.ts'
 import { newClusterDir } from '../../local-cluster/cluster-files.ts'
 import { integer } from '../../common/values.ts'
-import { seconds } from '../shared/parsers.ts'
+import { seconds, integers } from '../shared/parsers.ts'
 import { advertiseOption, hostOption } from '../shared/address-flags.ts'
 
 export const declareUp = (program: CliCommand) =>
@@ -35,13 +35,16 @@ export const declareUp = (program: CliCommand) =>
     .option('--timeout <seconds>', 'how long to wait until all nodes are ready', seconds, 30)
     .option('--wait', 'wait until all nodes are ready', true)
     .option('--no-wait', 'return immediately')
-    // Accepted because Docker users type it out of habit. The nodes always run in the background.
+    .option('--foreground', 'show the logs of the nodes, and stop the nodes on Ctrl-C')
+    .option('--only <ids>', 'with --foreground, run only these nodes of the cluster', integers(1))
+    // Accepted because Docker users type it out of habit. The nodes run in the background by default.
     .addOption(new Option('-d, --detach').hideHelp())
     .dryRunOption('only check, and show which nodes would start')
     .dirOptions(newClusterDir())
     .note('With --verbose, the command also lists the nodes, and explains the durability of acknowledged records.')
     .examples(
       'samsa up --port 9092',
+      'samsa up --foreground',
       'samsa up --dir other --port 9192 --set num.partitions=6 --json',
       'samsa up --nodes 1 --topics topics.yaml',
       'samsa up --secure --host 192.168.1.20',

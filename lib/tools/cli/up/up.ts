@@ -12,6 +12,7 @@ import {
   readState,
   withNodes,
   isBlank,
+  requireNode,
 } from '../../local-cluster/cluster-state.ts'
 import { changedCluster, rejectCopyOverCluster } from './changed-cluster.ts'
 import { separateIfCopied } from './copied-cluster.ts'
@@ -45,6 +46,8 @@ export async function up(flags: UpFlags): Promise<number> {
       'Use an odd number: 1, 3 or 5.',
     )
   }
+  if (flags.only !== undefined && (flags.foreground !== true || (flags.topics ?? flags.dryRun) !== undefined))
+    throw usageFailure('--only needs --foreground, and cannot be used with --topics or --dry-run.')
   rejectReservedKeys(flags.set ?? [])
   await checkAddresses(flags)
   if (flags.topics !== undefined && !flags.wait)
@@ -58,11 +61,26 @@ export async function up(flags: UpFlags): Promise<number> {
     return exit.ok
   }
   const startedAt = performance.now()
+  const launch = (): Promise<Launch> => withDirectoryLock(dir, () => startDownNodes(dir, flags))
+  const finish = (start: Launch): Promise<number> => finishStart(start, flags, startedAt, applyTopics)
+  if (flags.foreground === true) return (await import('./foreground.ts')).runInForeground(flags, launch, finish)
   onInterrupt(() => {
     printInterrupted(flags)
     exitWithSignal('SIGINT')
   })
-  const start = await withDirectoryLock(dir, () => startDownNodes(dir, flags))
+  return finish(await launch())
+}
+
+type Launch = Start & { readonly isNew: boolean }
+
+/** Waits until the nodes are ready, applies the topics file, and shows the cluster. */
+async function finishStart(
+  start: Launch,
+  flags: UpFlags,
+  startedAt: number,
+  applyTopics: ((dir: string, timeout: number) => Promise<number>) | undefined,
+): Promise<number> {
+  const dir = resolve(flags.dir)
   const { state, started, isNew } = start
   await rememberLocalCluster(dir)
   await reportRunningNodes(state, started)
@@ -98,7 +116,7 @@ export async function up(flags: UpFlags): Promise<number> {
 }
 
 /** Creates or updates the cluster, and starts the nodes that are not running. */
-async function startDownNodes(dir: string, flags: UpFlags): Promise<Start & { readonly isNew: boolean }> {
+async function startDownNodes(dir: string, flags: UpFlags): Promise<Launch> {
   const previous = await readState(dir).catch(async (error: unknown) => {
     if (!isBlank(await readFile(statePath(dir), 'utf8'))) throw error
     return (await import('./rebuilt-state.ts')).rebuildState(dir)
@@ -113,10 +131,13 @@ async function startDownNodes(dir: string, flags: UpFlags): Promise<Start & { re
   const existing = stored === undefined ? undefined : await existingCluster(stored, running, flags)
   if (existing !== undefined && running.size === 0) rejectLostQuorum(existing, flags)
   const planned = existing === undefined ? await newCluster(dir, flags) : await changedCluster(existing, running, flags)
+  for (const id of flags.only ?? []) requireNode(planned, id)
   if (flags.set !== undefined) await validateConfigs(planned)
   if (previous === undefined) await writeGitignore(dir)
   const state = planned.secure === true ? await withCredentials(planned, running, flags) : planned
-  const down = state.nodes.filter(({ id }) => !running.has(id)).map(({ id }) => id)
+  const down = state.nodes
+    .filter(({ id }) => !running.has(id) && (flags.only?.includes(id) ?? true))
+    .map(({ id }) => id)
   const start = { before: existing, state, started: down, isNew: previous === undefined }
   if (down.length === 0) return start
   // The machine may have lost the address of an earlier --host.

@@ -11,6 +11,7 @@ import { exit, Failure, similarName } from '../../common/failure.ts'
 import { print, printJson, say, table } from '../shared/output.ts'
 import { readPassword } from './password.ts'
 import { updateStoredPassword } from '../../local-cluster/prepare-security.ts'
+import { unlessAlreadyDone } from '../../common/change.ts'
 
 async function findUser(cluster: Cluster, name: string, timeoutMs: Millis): Promise<User | undefined> {
   return (await listUsers(cluster, [name], timeoutMs))[0]
@@ -90,7 +91,7 @@ export async function userDelete(name: string, flags: DryRunFlags): Promise<void
     const user = await findUser(cluster, name, timeoutMs)
     if (user === undefined) throw noUser(name)
     if (flags.dryRun === true) return preview(name, `delete user ${name}.`, [permission], flags)
-    await deleteUser(cluster, user, timeoutMs)
+    await unlessAlreadyDone('RESOURCE_NOT_FOUND', deleteUser(cluster, user, timeoutMs))
     if (flags.json === true) printJson({ name })
     else say(`Deleted user ${name}.`)
   })

@@ -3,7 +3,7 @@ import { Hono } from 'hono'
 import * as v from 'valibot'
 import { throwError } from '../../../client/admin/changes.ts'
 import { type GroupOfKind, groupPositions, setGroupPositions } from '../../../client/admin/group-positions.ts'
-import { deleteGroups, describeGroup, listGroups } from '../../../client/admin/groups.ts'
+import { deleteGroups, describeGroup } from '../../../client/admin/groups.ts'
 import {
   currentOffsets,
   type PlannedOffset,
@@ -14,11 +14,11 @@ import { ResponseError } from '../../../client/errors.ts'
 import { assessGroup } from '../../../client/explain/explain-group.ts'
 import type { NamedPartition } from '../../../client/topic-partition.ts'
 import { HttpFailure } from '../failure.ts'
-import { offlineNotice } from '../incomplete.ts'
 import { body, query, whole } from '../input.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import { GroupProgress } from '../live/group-progress.ts'
 import { Lags } from '../live/lags.ts'
+import { viewGroups } from '../../../client/admin/views.ts'
 
 const target = v.variant('kind', [
   v.strictObject({ kind: v.picklist(['earliest', 'latest']) }),
@@ -37,13 +37,11 @@ const reset = v.strictObject({
 /** Creates the consumer group routes. */
 export function groupRoutes(kafka: Kafka): Hono {
   const routes = new Hono()
-  routes.get('/groups', async (context) =>
-    context.json({
-      at: kafka.deps.clock.now(),
-      groups: await listGroups(kafka.cluster, timeoutMs),
-      incomplete: await offlineNotice(kafka, 'groups', ['__consumer_offsets']),
-    }),
-  )
+  routes.get('/groups', async (context) => {
+    const at = kafka.deps.clock.now()
+    const { visible, gap } = await viewGroups(kafka.cluster, timeoutMs)
+    return context.json({ at, groups: visible, incomplete: gap?.message })
+  })
   const lags = new Lags(kafka)
   routes.get('/lags', async (context) => context.json(await lags.read()))
   routes.get('/lags/history', async (context) => {

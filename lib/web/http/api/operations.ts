@@ -9,9 +9,9 @@ import {
   listTransactions,
 } from '../../../client/admin/transactions.ts'
 import { HttpFailure } from '../failure.ts'
-import { offlineNotice } from '../incomplete.ts'
 import { body, whole } from '../input.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
+import { transactionsGap } from '../../../client/admin/views.ts'
 
 /** Creates the routes. */
 export function operationRoutes(kafka: Kafka): Hono {
@@ -23,7 +23,7 @@ export function operationRoutes(kafka: Kafka): Hono {
   routes.get('/transactions', async (context) =>
     context.json({
       transactions: await openTransactions(),
-      incomplete: await offlineNotice(kafka, 'transactions', null),
+      incomplete: (await transactionsGap(kafka.cluster, timeoutMs))?.message,
       at: kafka.deps.clock.now(),
     }),
   )

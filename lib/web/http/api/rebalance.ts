@@ -14,6 +14,7 @@ import { HttpFailure } from '../failure.ts'
 import { body, whole } from '../input.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import { sandbox } from '../sandbox.ts'
+import { viewTopics } from '../../../client/admin/views.ts'
 
 /** The number of replicas and of preferred leaders on a broker. */
 export interface BrokerLoad {
@@ -82,7 +83,9 @@ async function assignments(cluster: Cluster): Promise<readonly Assignment[]> {
       'BROKER_NOT_AVAILABLE',
       `Cannot rebalance while a node is down. Start or decommission node ${down.join(', ')} first.`,
     )
-  const { topics } = await cluster.retry(timeoutMs, () => cluster.metadata(null))
+  const { visible: topics, gap } = await viewTopics(cluster, 'topics', timeoutMs)
+  if (gap?.kind === 'hidden')
+    throw new HttpFailure(403, 'TOPIC_AUTHORIZATION_FAILED', `Cannot rebalance: ${gap.message}`)
   return currentAssignments(cluster, topics, timeoutMs, 'removing')
 }
 

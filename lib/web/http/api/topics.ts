@@ -21,6 +21,8 @@ import { TopicUsage } from '../live/topic-usage.ts'
 import type { Topology } from '../live/topology.ts'
 import type { TopicWithAdding } from '../types.ts'
 import { isHiddenTopic, schemaLossWarning, schemasTopic } from '../../../common/topic-names.ts'
+import { topicsGap } from '../../../client/admin/views.ts'
+import { messageOf } from '../../../common/errors.ts'
 
 /** A topic's entry in the topic list. */
 export interface TopicSummary {
@@ -59,12 +61,20 @@ const topicChange = v.strictObject({ partitions: v.optional(whole(1, 100_000)), 
 /** Creates the topic routes. */
 export function topicRoutes(kafka: Kafka, topology: Topology): Hono {
   const routes = new Hono()
+  // A node can list its topics during an outage, in which this request may fail.
+  const incomplete = (): Promise<string | undefined> =>
+    topicsGap(kafka.cluster, 'userTopics', 0).then(
+      (gap) => gap?.message,
+      (error: unknown) => `Some topics may be missing. ${messageOf(error)}`,
+    )
   routes.get('/topics', async (context) => {
     const topics = Array.from((await topology.topics()).values(), summaryOf)
-    return context.json({ at: kafka.deps.clock.now(), topics: topics.sort(byName) })
+    return context.json({ at: kafka.deps.clock.now(), topics: topics.sort(byName), incomplete: await incomplete() })
   })
   const usage = new TopicUsage(kafka, topology)
-  routes.get('/usage', async (context) => context.json({ at: kafka.deps.clock.now(), topics: await usage.metrics() }))
+  routes.get('/usage', async (context) =>
+    context.json({ at: kafka.deps.clock.now(), topics: await usage.metrics(), incomplete: await incomplete() }),
+  )
   routes.post('/topics', async (context) => {
     const { name, partitions = -1, replicationFactor = -1, configs: requested } = await body(context, newTopic)
     const topic = { name, partitions, replicationFactor, configs: plainConfigs(requested) }

@@ -1,7 +1,7 @@
 /**
  * The progress of one consumer group: its lag by partition and member, in records and in time, and its catch-up time.
  */
-import { type GroupLag, groupLag, totalLag } from '../../../client/admin/lag.ts'
+import { type GroupLag, groupLag, totalLag, lagOfGroup, isLagUnknown } from '../../../client/admin/lag.ts'
 import { type LagReason, lagReasons, reasonOf } from '../../../client/admin/lag-reasons.ts'
 import { totalInFlight } from '../../../client/admin/share-groups.ts'
 import { unreadPositions, UnreadTimes } from '../../../client/admin/unread-times.ts'
@@ -45,7 +45,7 @@ export class GroupProgress {
     )
     const now = clock.now()
     const rates = this.#rates.add(partitions, clock.monotonic())
-    const lag = totalLag(partitions)
+    const lag = lagOfGroup(reading)
     const byKey = new Map(partitions.map((entry) => [partitionKey(entry), entry]))
     const { groupId, type, state, assignor, coordinator, members } = group
     return {
@@ -64,7 +64,14 @@ export class GroupProgress {
         const own = assignment.flatMap(({ topic, partitions: numbers }) =>
           numbers.flatMap((partition) => byKey.get(partitionKey({ topic, partition })) ?? []),
         )
-        return { memberId, instanceId, clientId, clientHost, partitions: own.length, lag: totalLag(own) ?? 0 }
+        return {
+          memberId,
+          instanceId,
+          clientId,
+          clientHost,
+          partitions: own.length,
+          lag: own.some(isLagUnknown) ? null : (totalLag(own) ?? 0),
+        }
       }),
       partitions: partitions.map((entry) => {
         const { topic, partition, start, end, committed, member } = entry

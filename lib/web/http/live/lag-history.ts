@@ -1,5 +1,5 @@
 /** The consumer lag of the last few minutes: in total, by group and by topic. */
-import { type GroupLag, totalLag } from '../../../client/admin/lag.ts'
+import { type GroupLag, isLagUnknown } from '../../../client/admin/lag.ts'
 import type { Millis, Timestamp } from '../../../common/ids.ts'
 import { historyMs } from '../../../common/traffic.ts'
 
@@ -11,7 +11,7 @@ interface Sample {
   /** The lags that are not 0. A lag is null if the end offset of one of its partitions is unknown. */
   readonly groups: ReadonlyMap<string, number | null>
   readonly topics: ReadonlyMap<string, number | null>
-  readonly total: number
+  readonly total: number | null
 }
 
 /** A lag at one time, which is null if it is unknown. */
@@ -25,18 +25,19 @@ export class LagHistory {
     const kept = this.#samples.filter((sample) => sample.at <= at && at - sample.at <= historyMs)
     if (at - (kept.at(-1)?.at ?? -Infinity) < minIntervalMs) return
     const [groups, topics] = [new Map<string, number | null>(), new Map<string, number | null>()]
-    let total = 0
-    for (const { group, partitions } of lags) {
-      total += totalLag(partitions) ?? 0
-      for (const { topic, end, lag } of partitions) {
-        addLag(groups, group.groupId, end === null ? null : (lag ?? 0))
-        addLag(topics, topic, end === null ? null : (lag ?? 0))
+    for (const { group, partitions, hiddenTopics } of lags) {
+      if (hiddenTopics > 0) addLag(groups, group.groupId, null)
+      for (const partition of partitions) {
+        const lag = isLagUnknown(partition) ? null : (partition.lag ?? 0)
+        addLag(groups, group.groupId, lag)
+        addLag(topics, partition.topic, lag)
       }
     }
+    const total = [...groups.values()].reduce((sum, lag) => (sum === null || lag === null ? null : sum + lag), 0)
     this.#samples = [...kept, { at, groups, topics, total }]
   }
 
-  /** Returns the lag of one group, of all groups in one topic, or else the sum of all known lags. */
+  /** Returns the lag of one group, of all groups in one topic, or else of all groups. */
   points({ group, topic }: { readonly group?: string | undefined; readonly topic?: string | undefined }): LagPoint[] {
     const lookUp = (lags: Sample['groups'], name: string): number | null =>
       lags.has(name) ? (lags.get(name) ?? null) : 0

@@ -1,14 +1,13 @@
 /** `/api/lags`: the lag of all consumer groups, in records and in time, with a status for each group. */
-import { listGroups } from '../../../client/admin/groups.ts'
-import { type GroupLag, groupLags, totalLag } from '../../../client/admin/lag.ts'
+import { type GroupLag, groupLags, knownLag, lagOfGroup } from '../../../client/admin/lag.ts'
 import { unreadPositions, UnreadTimes } from '../../../client/admin/unread-times.ts'
 import { nextProgress, type Progress, rateGroup, type Rating } from '../../../client/explain/group-status.ts'
 import { mostUrgentFirst, needsAttention } from '../../../client/explain/status-names.ts'
 import type { Millis, Timestamp } from '../../../common/ids.ts'
-import { offlineNotice } from '../incomplete.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import { Diagnoses } from './diagnoses.ts'
 import { LagHistory } from './lag-history.ts'
+import { viewGroups } from '../../../client/admin/views.ts'
 
 /** Lag is computed for at most this many groups. Other groups are listed without it. */
 const maxLags = 2000
@@ -76,11 +75,10 @@ export class Lags {
 
   async #readAll(): Promise<LagsJson> {
     const { cluster, readableEnds, deps } = this.#kafka
-    const listed = await listGroups(cluster, timeoutMs)
-    const offline = await offlineNotice(this.#kafka, 'groups', ['__consumer_offsets'])
+    const { visible: listed, gap } = await viewGroups(cluster, timeoutMs)
     const ids = listed.slice(0, maxLags).map(({ groupId }) => groupId)
     const lags = (await groupLags(cluster, ids, timeoutMs, readableEnds)).flatMap(({ result }) => result ?? [])
-    const aged = lags.filter(({ partitions }) => (totalLag(partitions) ?? 0) > 0).sort(runningFirst)
+    const aged = lags.filter(({ partitions }) => (knownLag(partitions) ?? 0) > 0).sort(runningFirst)
     await this.#times.find(aged.slice(0, agedGroups).flatMap((lag) => unreadPositions(lag.partitions)))
     const at = deps.clock.now()
     const progress = new Map<string, Progress>()
@@ -99,7 +97,7 @@ export class Lags {
     const freshMs = lags.reduce((sum, { partitions }) => sum + 1 + partitions.length, 0) * freshMsPerEntry
     this.#staleAt = freshMs < minFreshMs ? 0 : deps.clock.monotonic() + freshMs
     const partial = `The lag of ${listed.length - groups.length} of the ${listed.length} groups was not read.`
-    return { at, groups, incomplete: offline ?? (groups.length < listed.length ? partial : undefined) }
+    return { at, groups, incomplete: gap?.message ?? (groups.length < listed.length ? partial : undefined) }
   }
 
   #summaryOf(lag: GroupLag, progress: Progress, now: Timestamp): LagSummary {
@@ -109,7 +107,7 @@ export class Lags {
     const findings = this.diagnoses.findingsOf(group.groupId, estimate.status)
     return {
       group: group.groupId,
-      lag: totalLag(partitions),
+      lag: lagOfGroup(lag),
       lagMs,
       members: group.members.length,
       topics: [...new Set(partitions.map(({ topic }) => topic))],
@@ -121,5 +119,5 @@ export class Lags {
 /** Orders groups with members before the others, and then by lag in descending order. */
 function runningFirst(a: GroupLag, b: GroupLag): number {
   const isRunning = ({ group }: GroupLag): number => Number(group.members.length > 0)
-  return isRunning(b) - isRunning(a) || (totalLag(b.partitions) ?? 0) - (totalLag(a.partitions) ?? 0)
+  return isRunning(b) - isRunning(a) || (knownLag(b.partitions) ?? 0) - (knownLag(a.partitions) ?? 0)
 }

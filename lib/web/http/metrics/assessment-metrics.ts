@@ -16,7 +16,9 @@ export function assessmentMetrics(health: Assessment | undefined): readonly Metr
   } = health ?? {}
   const states = nodes.map(({ id, state }) => ({ node: id, state }))
   return [
-    flags('samsa_cluster_health', '1 for the current rating of the cluster.', [{ rating }]),
+    flags('samsa_cluster_health', '1 for the current rating of the cluster.', [
+      health?.incomplete === undefined ? { rating } : { rating, incomplete: 'true' },
+    ]),
     flags('samsa_cluster_node_state', '1 for the current state of each node.', states),
     flags('samsa_cluster_problem', '1 for each problem that "samsa status" reports.', labelsOf(problems)),
     flags('samsa_cluster_warning', '1 for each warning that "samsa status" reports.', labelsOf(warnings ?? [])),

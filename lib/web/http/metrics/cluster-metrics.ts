@@ -2,7 +2,7 @@
  * Topic and group metrics, with the names that kafka_exporter uses. A node reports only the partitions that it leads
  * and the groups that it coordinates, so the metrics of all nodes add up. `samsa http` reports the whole cluster.
  */
-import { groupLags, type GroupLag, totalLag } from '../../../client/admin/lag.ts'
+import { groupLags, type GroupLag, lagOfGroup } from '../../../client/admin/lag.ts'
 import { partitionBounds, type PartitionBounds } from '../../../client/admin/group-offsets.ts'
 import { listGroups } from '../../../client/admin/groups.ts'
 import type { NamedPartition } from '../../../client/topic-partition.ts'
@@ -94,7 +94,7 @@ function groupFamilies(lags: readonly GroupLag[]): readonly MetricFamily[] {
       name: `${name}_lag_sum`,
       type: 'gauge',
       help: 'Total lag of the group across all partitions.',
-      samples: groups(({ partitions }) => totalLag(partitions)),
+      samples: groups(lagOfGroup),
     },
     {
       name: `${name}_members`,

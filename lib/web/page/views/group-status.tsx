@@ -29,8 +29,8 @@ export function StatusBadge({ group: { status } }: { readonly group: { readonly 
 }
 
 /** Polls the lag of all groups, and returns them with the most urgent first. */
-export function useRatedGroups(): DataState<readonly RatedGroup[]> {
+export function useRatedGroups(): DataState<readonly RatedGroup[]> & Partial<Pick<LagsJson, 'incomplete'>> {
   const { data, ...state } = usePolled<LagsJson>('/api/lags', refreshMs)
   const groups = useMemo(() => data?.groups.toSorted(mostUrgentFirst), [data])
-  return groups === undefined ? state : { ...state, data: groups }
+  return groups === undefined ? state : { ...state, data: groups, incomplete: data?.incomplete }
 }

@@ -3,7 +3,6 @@ import { needsAttention } from '../../../client/explain/status-names.ts'
 import { Charts } from '../charts/charts.tsx'
 import { type Traffic, useTraffic } from '../charts/use-traffic.ts'
 import type { Picture } from '../live/picture.ts'
-import type { DataState } from '../parts/action.tsx'
 import { Badge } from '../parts/badge.tsx'
 import { Events } from '../parts/events.tsx'
 import { Icon } from '../parts/icon.tsx'
@@ -87,6 +86,7 @@ function Verdict({ groups = [] }: { readonly groups: readonly RatedGroup[] | und
           {shown !== tone && ', but not all consumers are'}
         </h2>
         <p>{sentences.map((sentence) => `${sentence}.`).join(' ')}</p>
+        {picture.assessment?.incomplete !== undefined && <p>{picture.assessment.incomplete}</p>}
       </div>
       <div class="node-badges">
         {(picture.assessment ?? picture.cluster)?.nodes.map(({ id }) => {
@@ -146,7 +146,7 @@ function Stats({
         note={
           assessment?.isCurrent === false
             ? 'Last known state'
-            : health && `Of ${plural(health.partitions, 'partition')}`
+            : health && `Of ${plural(assessment?.partitions?.partitions ?? health.partitions, 'partition')}`
         }
       >
         {count(assessment?.partitions?.underReplicated)}
@@ -169,7 +169,10 @@ function Partitions({ picture: { health, assessment } }: { readonly picture: Pic
     return isConfirmed ? (
       <Empty icon="good" title="All partitions are in sync" />
     ) : (
-      <Empty icon="plain" title="None in the last known state" />
+      <Empty
+        icon="plain"
+        title={assessment?.isCurrent === true ? 'None among the visible topics' : 'None in the last known state'}
+      />
     )
   }
   return (
@@ -185,9 +188,10 @@ function Partitions({ picture: { health, assessment } }: { readonly picture: Pic
   )
 }
 
-function Groups({ state }: { readonly state: DataState<readonly RatedGroup[]> }) {
+function Groups({ state }: { readonly state: ReturnType<typeof useRatedGroups> }) {
   if (state.data === undefined) return <Loading state={state} />
   const groups = state.data.filter((group) => needsAttention(group) || group.status === 'inactive')
+  if (groups.length === 0 && state.incomplete !== undefined) return <Empty icon="plain" title={state.incomplete} />
   if (groups.length === 0) return <Empty icon="good" title="No group needs attention" />
   return (
     <ul class="rows">

@@ -30,7 +30,10 @@ export function TopicsView() {
   const [internal, setInternal] = useQueryParam('internal')
   const showsInternal = internal !== ''
   useWatch({ topics: true })
-  const { data } = useData<{ readonly topics: readonly TopicStats[] }>('/api/usage', Math.floor(picture.at / usageMs))
+  const { data } = useData<{ readonly topics: readonly TopicStats[]; readonly incomplete?: string }>(
+    '/api/usage',
+    Math.floor(picture.at / usageMs),
+  )
   const usage = useMemo(() => new Map(data?.topics.map((topic) => [topic.name, topic])), [data])
   const all = useMemo(() => byName(picture.topics), [picture.topics])
   const open = all.filter((topic) => showsInternal || !topic.internal)
@@ -51,10 +54,24 @@ export function TopicsView() {
           Show internal topics
         </label>
       </div>
+      {data?.incomplete !== undefined && (
+        <p class="caution" role="status">
+          {data.incomplete}
+        </p>
+      )}
       {picture.topics === undefined ? (
         <Waiting />
       ) : topics.length === 0 ? (
-        <Empty icon="topics" title={open.length === 0 ? 'No topics yet' : 'No topic matches'}>
+        <Empty
+          icon="topics"
+          title={
+            open.length > 0
+              ? 'No topic matches'
+              : data?.incomplete === undefined
+                ? 'No topics yet'
+                : 'No visible topics'
+          }
+        >
           Create one with "New topic", or run <code>echo hello | samsa produce orders{profileFlag}</code>.
         </Empty>
       ) : (

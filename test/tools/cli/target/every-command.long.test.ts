@@ -20,7 +20,7 @@ const expected = {
     schema show, schema check, storage dump, storage verify, storage quarantine list,
     storage quarantine remove, stream status, stream state, stream reset, topic list, topic describe, topic export,
     transaction list, transaction describe, user list, topic delete --dry-run, mirror run --to=127.0.0.1:1,
-    mirror status`),
+    mirror status, wait healthy, wait topic, wait group, wait reassignment`),
   changes: list(`
     produce, http, mirror run, mirror cutover,
     consume --group=g, consume --share-group=g, redrive --execute, acl allow, acl deny,

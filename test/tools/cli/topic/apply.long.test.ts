@@ -89,6 +89,9 @@ t.test('"state: absent" deletes a topic, --prune resets configs, and --json list
       { kind: 'config', topic: 't3', name: 'segment.ms', from: '86400000', to: null },
     ],
     errors: [],
+    undeclared: Array.from({ length: 200 }, (_, index) => `t${index}`)
+      .filter((name) => !['t0', 't3'].includes(name))
+      .sort(),
   })
   const exported = JSON.parse((await run('topic export --json')).out) as { readonly topics: Record<string, unknown> }
   t.equal(Object.keys(exported.topics).length, 199)

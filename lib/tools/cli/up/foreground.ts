@@ -1,0 +1,90 @@
+/** `samsa up --foreground`. The nodes are the usual background processes, so that all other commands find them. */
+import { once } from 'node:events'
+import { setTimeout as delay } from 'node:timers/promises'
+import { nodeNames } from '../../../common/enumeration.ts'
+import { exit } from '../../common/failure.ts'
+import { dirFlag } from '../../local-cluster/cluster-files.ts'
+import { type ClusterState, readState } from '../../local-cluster/cluster-state.ts'
+import { withDirectoryLock } from '../../local-cluster/directory-lock.ts'
+import { stopNode } from '../../local-cluster/launch.ts'
+import { markStopped } from '../../local-cluster/mark-stopped.ts'
+import { findProcesses } from '../../local-cluster/processes.ts'
+import { hasFailed, startFailure } from '../../local-cluster/start-failure.ts'
+import { inStopOrder } from '../down/down.ts'
+import { followLogs } from '../logs/logs.ts'
+import { say } from '../shared/output.ts'
+import { rememberLocalCluster } from '../target/local-folders.ts'
+import type { Start } from './failed-settings.ts'
+import type { UpFlags } from './flags.ts'
+import { onServiceTermination } from '../../../platform/signals.ts'
+
+const logPollMs = 100
+const processPollMs = 500
+/** The default of `samsa down --grace`. */
+const graceMs = 15_000
+
+/** Shows the logs until a signal arrives, the start fails, or the whole cluster is stopped. Then it stops the nodes. */
+export async function runInForeground<Launch extends Start>(
+  flags: UpFlags,
+  launch: () => Promise<Launch>,
+  finish: (start: Launch) => Promise<number>,
+): Promise<number> {
+  const ending = new AbortController()
+  onServiceTermination(() => ending.abort())
+  const interrupted = once(ending.signal, 'abort').then(() => exit.ok)
+  const printLogs = await followLogs(flags)
+  const start = await launch()
+  const { dir, nodes, bootstrap } = start.state
+  const ids = flags.only ?? nodes.map(({ id }) => id)
+  const stopped = new AbortController()
+  const printing = (async (): Promise<void> => {
+    while (!stopped.signal.aborted) await delay(logPollMs).then(() => printLogs(ids))
+  })()
+  const run = async (): Promise<number> => {
+    await rememberLocalCluster(dir)
+    // A part of a cluster cannot become ready until the user has started a majority.
+    const code = flags.only === undefined ? await finish(start) : exit.ok
+    if (code !== exit.ok) return code
+    say(`Showing the log of ${nodeNames(ids)} of the cluster at ${bootstrap}. Press Ctrl-C to stop.`)
+    await watchNodes(start.state, ids, ending.signal)
+    return exit.ok
+  }
+  try {
+    return await Promise.race([interrupted, run()])
+  } finally {
+    ending.abort()
+    await stopNodes(dir, ids).finally(() => stopped.abort())
+    await printing
+  }
+}
+
+/** Reports each node that exits, until the cluster is stopped. Throws Failure if a node has rejected its start. */
+async function watchNodes({ dir }: ClusterState, ids: readonly number[], signal: AbortSignal): Promise<void> {
+  for (let reported: readonly number[] = []; !signal.aborted; await delay(processPollMs)) {
+    const state = await readState(dir)
+    if (state === undefined || state.nodes.every((node) => node.stopped)) return
+    const processes = await findProcesses(state)
+    const down = state.nodes.filter(({ id }) => ids.includes(id) && !processes.has(id))
+    for (const node of down) {
+      if (reported.includes(node.id) || signal.aborted) continue
+      const failure =
+        down.length === ids.length && hasFailed({ dir, ...node }) ? await startFailure({ dir, ...node }) : undefined
+      if (failure !== undefined) throw failure
+      say(`Node ${node.id} has exited. "samsa chaos start ${node.id}${dirFlag(dir)}" restarts it.`)
+    }
+    reported = down.map(({ id }) => id)
+  }
+}
+
+async function stopNodes(dir: string, ids: readonly number[]): Promise<void> {
+  // The lock would create the directory of a cluster that has been wiped.
+  if ((await readState(dir)) === undefined) return
+  await withDirectoryLock(dir, async () => {
+    const state = await readState(dir)
+    if (state === undefined) return
+    for (const stage of await inStopOrder(state))
+      await Promise.all(stage.filter(({ id }) => ids.includes(id)).map((node) => stopNode(dir, node, graceMs)))
+    await markStopped(state, ids, say)
+    say(`Stopped ${nodeNames(ids)}. The data is kept in ${dir}.`)
+  })
+}
