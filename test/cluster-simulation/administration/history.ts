@@ -43,7 +43,7 @@ export class AdminHistory {
     for (const resource of resources) this.begin(resource)({ action: 'read', value: resource.valueIn(image) })
   }
 
-  /** Returns a function that tells whether the manual allows a read between the two calls to be stale. */
+  /** Returns a function that reports whether the manual allows a read between the two calls to be stale. */
   watchStaleness(): () => boolean {
     const unconfirmed = this.#counter('a broker describes unconfirmed metadata')
     const epoch = this.#committedImage()?.epoch

@@ -125,7 +125,7 @@ const plainClient: Caller = (context) => {
   }
 }
 
-/** A user who logs in with the password that a broker knows, however stale that broker is, and makes a change. */
+/** A user who authenticates with the password that a broker knows, however stale that broker is, and makes a change. */
 const returningUser: Caller = (context) => {
   const { choice, clock, history, brokerIds, imageOf } = context
   const { deps } = context.newClient()

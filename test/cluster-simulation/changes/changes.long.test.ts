@@ -49,7 +49,7 @@ t.test('nothing is acknowledged into a topic after its deletion has returned', a
       }
 })
 
-t.test('short pauses that fence nobody close no connection', async (t) => {
+t.test('short pauses that fence no broker close no connection', async (t) => {
   const results = []
   for (let round = 0; round < 12; round++) results.push(await changeDuringShortPauses(seed + round))
   const closed = results.filter(({ isFenced }) => !isFenced).map((result) => result.closed)

@@ -20,7 +20,7 @@ function isAccepted(image, id: string, attempt: number): boolean {
   }
 }
 
-t.test('a decided retry fences the earlier attempts of its call, also after a snapshot', async (t) => {
+t.test('a decided retry fences the earlier attempts of its call, even after a snapshot', async (t) => {
   const replayed = imageAfter(recordsOfChange(emptyImage, { call: { id: 'a', attempt: 2 } }, []))
   for (const image of [replayed, complete(imageOf(snapshotRecords(replayed), 1, 1))]) {
     const accepted = (id: string) => range(4).filter((attempt) => isAccepted(image, id, attempt))

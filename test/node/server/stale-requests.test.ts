@@ -1,4 +1,4 @@
-/** The checks of changes and logins at a broker that has been without a lease. */
+/** The checks of changes and sessions at a broker that has been without a lease. */
 import t from 'tap'
 import { StaleRequests } from '../../../lib/node/server/network/stale-requests.ts'
 import * as api from '../../../lib/protocol/schemas/index.ts'
@@ -11,7 +11,7 @@ const cases = {
   'a producer with acks=0 may leave': [{ hasLeft: true, schema: api.produce }, 'starts'],
   'nothing needs a permission': [{}, 'starts'],
   'the ACLs may be stale': [{ hasAuthorizer: true }, 'NOT_CONTROLLER'],
-  'the password may be stale': [{ login: { credentialVersion: 'old' } }, 'NOT_CONTROLLER'],
+  'the password may be stale': [{ provisional: { credentialVersion: 'old' } }, 'NOT_CONTROLLER'],
   'the broker catches up': [{ hasAuthorizer: true, catchesUp: true }, 'starts'],
   'a peer decides': [{ hasAuthorizer: true, hasRelay: true }, 'starts'],
   'a log level is local': [{ hasAuthorizer: true, schema: api.incrementalAlterConfigs }, 'starts'],
@@ -20,12 +20,12 @@ const cases = {
 
 t.test('a change starts only if its client waits and its permission is current', async (t) => {
   for (const [name, [facts, expected]] of Object.entries(cases)) {
-    const { schema = api.deleteTopics, leasedSince = Infinity, hasAuthorizer = false, login, isRelayed } = facts
+    const { schema = api.deleteTopics, leasedSince = Infinity, hasAuthorizer = false, provisional, isRelayed } = facts
     const confirmMetadata = async () => facts.catchesUp === true
     const stale = new StaleRequests({ lease: { leasedSince }, hasAuthorizer, confirmMetadata })
     let hasLeft = false
     setImmediate(() => (hasLeft = facts.hasLeft === true))
-    const source = { openedAt: 10, login, isRelayed, isAbandoned: () => hasLeft }
+    const source = { openedAt: 10, provisional, isRelayed, isAbandoned: () => hasLeft }
     const admit = async () =>
       !stale.mayBeStale(schema, source) ||
       stale.admit(schema.name, { resources: [{ resourceType: 8 }] }, source, () => facts.hasRelay === true)
@@ -40,15 +40,15 @@ t.test('a change starts only if its client waits and its permission is current',
   }
 })
 
-t.test('a login without a lease lasts only if a lease confirms its credentials', async (t) => {
+t.test('a session without a lease lasts only if a lease confirms its credentials', async (t) => {
   const lease = { leasedSince: Infinity }
   let version = 'first'
   const stale = new StaleRequests({ lease, credentialVersion: () => version })
-  const logins = { revoked: stale.loggedIn('User:a') }
-  const revoked = () => Object.keys(logins).filter((name) => stale.isRevoked('User:a', logins[name]))
+  const sessions = { revoked: stale.authenticated('User:a') }
+  const revoked = () => Object.keys(sessions).filter((name) => stale.isRevoked('User:a', sessions[name]))
   t.strictSame(revoked(), [])
   version = 'second'
-  logins.current = stale.loggedIn('User:a')
+  sessions.current = stale.authenticated('User:a')
   lease.leasedSince = 0
   t.strictSame(revoked(), ['revoked'])
   version = 'third'

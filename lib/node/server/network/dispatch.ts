@@ -193,8 +193,8 @@ export class Dispatcher {
 
   #route(received: Received): Eventually<Reply> {
     const { handler, header, request, frame, connection } = received
-    const { principal, login } = connection
-    if (login !== undefined && this.staleRequests?.isRevoked(principal, login) === true) return 'close'
+    const { principal, provisional } = connection
+    if (provisional !== undefined && this.staleRequests?.isRevoked(principal, provisional) === true) return 'close'
     if (this.limit !== undefined || this.relay !== undefined || connection.isRelayed === true) {
       const redirected = this.#redirect(handler.schema.name, header.apiVersion, request, frame, connection)
       if (redirected !== undefined) return redirected

@@ -7,9 +7,9 @@ import { controllerTimeoutMs, controllerTimeoutOf } from '../apis/shared/control
 import { adminChanges } from '../security/admin-changes.ts'
 import { isApiWithin, isClusterChange } from './request-scope.ts'
 
-/** A login at a broker without a lease, which may have accepted a revoked password. */
-export interface UnconfirmedLogin {
-  /** The version of the user's credentials at the login. It is cleared once a lease has confirmed that version. */
+/** A SASL session that began at a broker without a lease, which may have accepted a revoked password. */
+export interface ProvisionalSession {
+  /** The version of the user's credentials during authentication. It is cleared once a lease has confirmed that version. */
   credentialVersion: string | undefined
 }
 
@@ -20,7 +20,7 @@ export interface RequestSource {
   readonly openedAt: Millis
   /** True if another broker has the connection, and has relayed one request of it. */
   readonly isRelayed?: true
-  readonly login?: UnconfirmedLogin | undefined
+  readonly provisional?: ProvisionalSession | undefined
   readonly isAbandoned?: (() => boolean) | undefined
 }
 
@@ -45,19 +45,19 @@ export class StaleRequests {
     return this.#deps.lease.leasedSince < Infinity
   }
 
-  /** Reports a successful login. Returns undefined if the lease vouches for it. */
-  loggedIn(principal: string): UnconfirmedLogin | undefined {
+  /** Reports a successful authentication. Returns undefined if the lease vouches for it. */
+  authenticated(principal: string): ProvisionalSession | undefined {
     return this.#isLeased ? undefined : { credentialVersion: this.#deps.credentialVersion(principal) }
   }
 
-  /** Whether the user's credentials have turned out to differ from those of an unconfirmed login. */
-  isRevoked(principal: string, login: UnconfirmedLogin): boolean {
-    if (login.credentialVersion === undefined) return false
-    if (login.credentialVersion !== this.#deps.credentialVersion(principal)) {
-      markReached('a broker rejects a login with changed credentials')
+  /** Whether the user's credentials have turned out to differ from those of a provisional session. */
+  isRevoked(principal: string, provisional: ProvisionalSession): boolean {
+    if (provisional.credentialVersion === undefined) return false
+    if (provisional.credentialVersion !== this.#deps.credentialVersion(principal)) {
+      markReached('a broker rejects a session with changed credentials')
       return true
     }
-    if (this.#isLeased) login.credentialVersion = undefined
+    if (this.#isLeased) provisional.credentialVersion = undefined
     return false
   }
 
@@ -78,7 +78,7 @@ export class StaleRequests {
       markReached('a broker drops an abandoned change')
       return false
     }
-    const needsPermission = this.#deps.hasAuthorizer || source.login?.credentialVersion !== undefined
+    const needsPermission = this.#deps.hasAuthorizer || source.provisional?.credentialVersion !== undefined
     if (this.#isLeased || !needsPermission || !isClusterChange(api, request) || isRedirected()) return true
     const { timeoutMs = controllerTimeoutMs } = request as { readonly timeoutMs?: Millis }
     if ((await this.#deps.confirmMetadata(controllerTimeoutOf(timeoutMs), source)) || isRedirected()) return true

@@ -11,7 +11,7 @@ const client = message({
   host: [2, text],
   listener: [3, text],
   remote: [4, text],
-  /** Set if the sender had no lease at the login. The receiver must have the same credentials for the user. */
+  /** Set if the sender had no lease during authentication. The receiver must have the same credentials for the user. */
   credentialVersion: [5, optional(text)],
 })
 

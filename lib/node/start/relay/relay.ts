@@ -27,10 +27,10 @@ export class Relay {
   forClients(peer: NodeId): RelayRequest {
     return (frame, connection) =>
       this.#slots.run(async () => {
-        const { principal, host, listener, remote, signal, login } = connection
+        const { principal, host, listener, remote, signal, provisional } = connection
         if (signal.aborted || connection.isAbandoned?.() === true) return 'close'
         markReached('a broker relays a request', peer)
-        const client = { principal, host, listener, remote, credentialVersion: login?.credentialVersion }
+        const client = { principal, host, listener, remote, credentialVersion: provisional?.credentialVersion }
         const header = requestCodec.encode({ origin: { kind: 'client', ...client } })
         try {
           const response = await this.#askNode(peer, { header, attachments: [Buffer.from(frame)] }, timeoutMs)

@@ -7,7 +7,7 @@ import type { Payload, Peers } from '../../rpc/types.ts'
 import type { ConnectionContext, Dispatcher, Reply } from '../../server/network/dispatch.ts'
 import type { OffsetLookups } from './offset-lookups.ts'
 import { requestCodec, responseCodec } from './relay-codec.ts'
-import type { UnconfirmedLogin } from '../../server/network/stale-requests.ts'
+import type { ProvisionalSession } from '../../server/network/stale-requests.ts'
 
 interface RelayedDeps {
   readonly nodeId: NodeId
@@ -16,7 +16,7 @@ interface RelayedDeps {
   readonly turns: Turns
 }
 
-type Client = Pick<ConnectionContext, 'principal' | 'host' | 'listener' | 'remote'> & UnconfirmedLogin
+type Client = Pick<ConnectionContext, 'principal' | 'host' | 'listener' | 'remote'> & ProvisionalSession
 
 /** The handler of the `relay` service. */
 export class RelayedRequests {
@@ -53,7 +53,7 @@ export class RelayedRequests {
     const finished = new AbortController()
     const dispatched = this.dispatcher?.dispatch(frame, {
       ...client,
-      login: { credentialVersion },
+      provisional: { credentialVersion },
       isRelayed: true,
       openedAt: Infinity,
       signal: finished.signal,

@@ -15,7 +15,7 @@ import { saslAuthenticate } from '../../../../protocol/schemas/36-sasl-authentic
 import type { Eventually } from '../../handler.ts'
 import type { ConnectionContext, Reply, RequestDispatcher, RequestTraits } from '../../network/dispatch.ts'
 import type { SaslExchange, SaslStep } from './exchange.ts'
-import type { UnconfirmedLogin } from '../../network/stale-requests.ts'
+import type { ProvisionalSession } from '../../network/stale-requests.ts'
 
 /** The SASL settings of a listener. */
 export interface SaslOptions {
@@ -49,7 +49,7 @@ interface Exchange {
 interface Session {
   readonly mechanism: string
   readonly principal: string
-  readonly login: UnconfirmedLogin | undefined
+  readonly provisional: ProvisionalSession | undefined
   readonly expiresAt: Millis
   /** The connection's context with this principal. It is created for the first request. */
   context?: ConnectionContext
@@ -84,7 +84,7 @@ export class SaslAuthenticator implements RequestDispatcher {
       if (session !== undefined && this.#options.clock.monotonic() < session.expiresAt)
         return this.#dispatcher.dispatch(
           frame,
-          (session.context ??= { ...connection, principal: session.principal, login: session.login }),
+          (session.context ??= { ...connection, principal: session.principal, provisional: session.provisional }),
         )
     } else if (key === saslAuthenticate.key) {
       return this.#handleSaslRequest(frame, connection)
@@ -160,7 +160,7 @@ export class SaslAuthenticator implements RequestDispatcher {
     this.#session = {
       mechanism,
       principal: `User:${step.user}`,
-      login: this.#dispatcher.staleRequests?.loggedIn(`User:${step.user}`),
+      provisional: this.#dispatcher.staleRequests?.authenticated(`User:${step.user}`),
       expiresAt: lifetimeMs === 0 ? Infinity : this.#options.clock.monotonic() + lifetimeMs,
     }
     this.#outcome.succeeded()

@@ -46,7 +46,7 @@ export function checkAdministration(history: readonly AdminOperation[]): readonl
 
 const deadlineOf = ({ outcome, endedAt }: AdminOperation): Millis => (outcome === 'unknown' ? Infinity : endedAt)
 
-/** Brokers enforce a change one after another, so a use may rely on either value until that change has returned. */
+/** Brokers enforce a change at different times, so a use may rely on either value until that change has returned. */
 function findRevokedUse(operations: readonly AdminOperation[]): AdminViolation | undefined {
   const changes = operations.filter(isChange)
   const isRevoked = (use: AdminOperation): boolean => {

@@ -11,7 +11,7 @@ export interface AdminOperation {
     | 'delete' // Is rejected if the resource is absent.
     | 'set' // Writes the value unconditionally.
     | 'read' // Has returned the value. A read that may be stale does not belong in the history.
-    | 'use' // Has succeeded because of the value, as a login does with a password.
+    | 'use' // Has succeeded because of the value, as authentication does with a password.
   /** Null stands for an absent resource. */
   readonly value: string | null
   readonly outcome:
