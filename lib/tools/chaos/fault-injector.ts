@@ -118,6 +118,22 @@ export class FaultInjector {
 
   /** Injects faults until `untilMs` of the run, or until it is interrupted. */
   async run(schedule: readonly PlannedFault[], untilMs: Millis): Promise<void> {
+    await this.#injectUntil(schedule, untilMs)
+    await this.#until(() => this.#recorder.now() >= untilMs)
+  }
+
+  /** Like `run`, but continues beyond `untilMs` until the last fault has been injected. */
+  async runAll(schedule: readonly PlannedFault[], untilMs: Millis): Promise<void> {
+    await this.#injectUntil(schedule, Infinity)
+    await this.#until(() => this.#recorder.now() >= untilMs)
+  }
+
+  /** Stops counting exited nodes as crashes until the next `restore`, because a scenario may kill any node. */
+  expectExits(): void {
+    for (const node of this.#cluster.nodes) this.#down.set(node, 'gone')
+  }
+
+  async #injectUntil(schedule: readonly PlannedFault[], untilMs: Millis): Promise<void> {
     const begunAt = this.#recorder.now()
     let lateMs = begunAt
     let healedAt = begunAt
@@ -136,7 +152,6 @@ export class FaultInjector {
       // A late fault delays the following faults, so that the intervals between them are preserved.
       lateMs = Math.max(lateMs, healedAt - fault.atMs - fault.holdMs)
     }
-    await this.#until(() => this.#recorder.now() >= untilMs)
   }
 
   /**

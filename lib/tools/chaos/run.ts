@@ -12,7 +12,7 @@ import type { Millis, NodeId, Offset } from '../../common/ids.ts'
 import { Chain, chainTopics } from './chain.ts'
 import { chaosClient } from './clients.ts'
 import { FaultInjector, type FaultLog } from './fault-injector.ts'
-import { finalReader, type ReadRun, type WorkloadKind } from './core/events.ts'
+import { type BegunEvent, finalReader, type ReadRun, type WorkloadKind } from './core/events.ts'
 import { HistoryChecker, type RecordCounts, type Verdict } from './core/history-checker.ts'
 import { drawSchedule, type PlannedFault, runDefaults } from './core/schedule.ts'
 import { SeededRandom } from './core/seeded-random.ts'
@@ -27,6 +27,7 @@ import { type PartitionView, type WatchedBroker, Watcher } from './watcher.ts'
 import { Workload } from './workload.ts'
 import { defaultPace, type RunPace } from './pace.ts'
 import type { FaultKind } from '../../common/fault-table.ts'
+import { playScenario, type Scenario } from './scenario.ts'
 
 /** Workload, faults and cluster of a run. */
 export interface RunOptions {
@@ -39,7 +40,7 @@ export interface RunOptions {
   readonly rate: number
   readonly partitions: number
   readonly topic: string
-  /** Replication factor; min.insync.replicas is one less. */
+  /** Replication factor; min.insync.replicas defaults to one less. */
   readonly replicas: number
   /** All nodes of the cluster. */
   readonly nodes: readonly NodeId[]
@@ -57,6 +58,23 @@ export interface RunOptions {
   readonly observation?: ObservationRates
   /** Whether the caller injects the faults. They may then be active at any time from the start until `durationMs`. */
   readonly hasExternalFaults?: boolean
+  /** Replaces the schedule and the duration. */
+  readonly scenario?: Scenario | undefined
+  /** The acks of the main topic's producers, if they do not wait for all replicas. */
+  readonly acks?: 1 | undefined
+  readonly topicConfigs?: Readonly<Record<string, string>>
+  /** The facts about the cluster's settings that the verdict reports. */
+  readonly comparison?: Pick<BegunEvent, 'isUnclean' | 'warnings'>
+}
+
+/** Returns the configs of the run's topics. */
+export function topicConfigsOf({ replicas, topicConfigs }: RunOptions): Readonly<Record<string, string>> {
+  return {
+    'min.insync.replicas': String(Math.max(1, replicas - 1)),
+    'retention.ms': '-1',
+    'cleanup.policy': 'delete',
+    ...topicConfigs,
+  }
 }
 
 /** Returns the fault schedule, which depends only on the options. */
@@ -122,6 +140,7 @@ export class ChaosRun {
   readonly #recorder: Recorder
   readonly #watcher: Watcher
   readonly #injector: FaultInjector
+  readonly #faultLog: FaultLog
   readonly #signal: AbortSignal
   readonly #clients: Cluster[] = []
   readonly #mixed: MixedWorkload | undefined
@@ -148,7 +167,7 @@ export class ChaosRun {
       // In a mixed run, wait longer for a healthy cluster, because the next fault could end a stall undetected.
       ...(this.#mixed === undefined ? {} : { patienceMs: 2 * stallMs }),
     }
-    const faultLog: FaultLog = {
+    this.#faultLog = {
       now: () => this.#recorder.now(),
       trouble: (who, error) => this.#recorder.trouble(who, error),
       add: (event) => {
@@ -156,7 +175,7 @@ export class ChaosRun {
         this.#mixed?.onFault(event)
       },
     }
-    this.#injector = new FaultInjector(deps, cluster, faultLog, signal)
+    this.#injector = new FaultInjector(deps, cluster, this.#faultLog, signal)
   }
 
   /** Returns the current progress. */
@@ -195,7 +214,7 @@ export class ChaosRun {
       const isHealthy = await this.#until(() => this.#isHealthy(0), this.#options.recoveryMs)
       if (!this.#signal.aborted && !isHealthy && !hasExternalFaults) throw this.#unhealthyError()
       this.#phase = 'running'
-      await this.#injector.run(scheduleOf(this.#options), (hasExternalFaults ? 0 : this.#recorder.now()) + durationMs)
+      const scenarioFailure = await this.#injectFaults()
       this.#phase = 'recovering'
       const recovered = await this.#recover(workload)
       for (const reader of reading) reader.stop()
@@ -216,6 +235,7 @@ export class ChaosRun {
         recovered: recovered && isCopied && isVerified,
         missedFaults: missed,
         crashes,
+        scenarioFailure,
         ends,
       })
       return this.#recorder.checker.verdict()
@@ -228,9 +248,20 @@ export class ChaosRun {
     }
   }
 
+  /** Resolves with the failure of the scenario, if there is one. */
+  async #injectFaults(): Promise<string | undefined> {
+    const { scenario, durationMs, hasExternalFaults = false } = this.#options
+    if (scenario !== undefined) {
+      this.#injector.expectExits()
+      return playScenario(scenario, this.#faultLog, this.#deps.client.clock, this.#signal)
+    }
+    await this.#injector.runAll(scheduleOf(this.#options), (hasExternalFaults ? 0 : this.#recorder.now()) + durationMs)
+    return undefined
+  }
+
   async #createTopic(): Promise<void> {
-    const { topic, partitions, seed, durationMs, kinds, nodes, maxOutageMs } = this.#options
-    const minInsyncReplicas = Math.max(1, this.#options.replicas - 1)
+    const { topic, partitions, seed, durationMs, kinds, nodes, maxOutageMs, acks, comparison } = this.#options
+    const configs = topicConfigsOf(this.#options)
     this.#recorder.add({
       e: 'begun',
       version: 1,
@@ -240,18 +271,15 @@ export class ChaosRun {
       topic,
       partitions,
       replicationFactor: this.#options.replicas,
-      minInsyncReplicas,
+      minInsyncReplicas: Number(configs['min.insync.replicas']),
       nodes,
       wallClock: this.#deps.client.clock.now(),
       workload: this.#options.workload,
       ...(this.#options.isPeer === true ? { isPeer: true } : {}),
       ...(maxOutageMs === undefined ? {} : { maxOutageMs }),
+      ...(acks === undefined ? {} : { acks }),
+      ...comparison,
     })
-    const configs = {
-      'min.insync.replicas': String(minInsyncReplicas),
-      'retention.ms': '-1',
-      'cleanup.policy': 'delete',
-    }
     const names = this.#mixed === undefined ? topicsOf(this.#options) : [topic]
     const topics = names.map((name) => ({ name, partitions, replicationFactor: this.#options.replicas, configs }))
     const client = this.#client()
@@ -281,7 +309,7 @@ export class ChaosRun {
         () => cluster.topic(topic),
         () => true,
       )
-    const options = { topic, partitions, rate, pace: this.#pace }
+    const options = { topic, partitions, rate, pace: this.#pace, acks: this.#options.acks ?? -1 } as const
     const workload = new Workload(clusters, options, this.#recorder, this.#deps.client.clock)
     workload.start()
     return workload

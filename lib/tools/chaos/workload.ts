@@ -20,6 +20,8 @@ export interface WorkloadOptions {
   /** Records per second over all producers and partitions. */
   readonly rate: number
   readonly pace: RunPace
+  /** With 1, the producers wait only for the leader, and are not idempotent. */
+  readonly acks: 1 | -1
 }
 
 /** Errors that prove that a record was not stored. */
@@ -64,6 +66,7 @@ export class Workload {
     this.#clock = clock
     this.#lanes = clusters.flatMap((cluster, producer) => {
       const settings = {
+        acks: options.acks,
         lingerMs: 5,
         batchBytes: 64 * 1024,
         requestTimeoutMs: answerTimeoutMs,

@@ -1,4 +1,4 @@
-/** Resolves the names of nodes in `samsa chaos`: ids, `controller`, `leader:TOPIC/PARTITION`, `random`, `all`. */
+/** Resolves the names of nodes in `samsa chaos`: ids, and the selectors in `targetWords`. */
 import { randomInt } from 'node:crypto'
 import type { Cluster } from '../../client/cluster.ts'
 import { describeQuorum } from '../../client/admin/quorum.ts'
@@ -6,12 +6,14 @@ import { type ClusterState, type NodeState, requireNode } from './cluster-state.
 import { exit, Failure, failureOf, noSuchPartition, similarName, usageFailure } from '../common/failure.ts'
 import { findProcesses } from './processes.ts'
 import { clientOf } from './node-client.ts'
+import { GroupCoordinator } from '../../client/group-coordinator.ts'
 
 /** The node selectors other than ids, with descriptions for shell completion. */
 export const targetWords: Readonly<Record<string, string>> = {
   controller: 'the active controller',
   random: 'a random node to which the action applies',
   'leader:': 'the leader of TOPIC/PARTITION',
+  'coordinator:': 'the coordinator of GROUP',
   all: 'every node',
 }
 
@@ -34,6 +36,8 @@ export async function targetNodes(
     if (word === 'all') for (const { id } of state.nodes) ids.add(id)
     else if (word === 'controller') ids.add(await activeController(state, timeoutMs))
     else if (word === 'random') ids.add(await randomNode(state, candidates))
+    else if (/^coordinator:./.test(word))
+      ids.add(await groupCoordinator(state, word.replace('coordinator:', ''), timeoutMs))
     else if (leader !== null)
       ids.add(
         await partitionLeader(
@@ -48,7 +52,7 @@ export async function targetNodes(
       const list = state.nodes.map(({ id }) => id).join(', ')
       throw usageFailure(
         `"${word}" is not a node.`,
-        `Use an id (${list}), "controller" for the active one, "leader:TOPIC/PARTITION", "random" or "all".`,
+        `Use an id (${list}), "controller" for the active one, "leader:TOPIC/PARTITION", "coordinator:GROUP", "random" or "all".`,
       )
     }
   }
@@ -95,6 +99,17 @@ async function partitionLeader(
   throw new Failure(exit.unreachable, `partition ${partition} of topic "${topic}" has no leader at the moment.`, {
     advice: 'You can select a node by its id.',
   })
+}
+
+/** Returns the coordinator that most brokers name, because the response has no epoch. */
+async function groupCoordinator(state: ClusterState, groupId: string, timeoutMs: number): Promise<number> {
+  const { responses, error } = await queryBrokers(state, timeoutMs, (cluster) =>
+    cluster.retry(timeoutMs, () => new GroupCoordinator(cluster, groupId).nodeId()),
+  )
+  const votesFor = (id: number): number => responses.filter((response) => response === id).length
+  const [id] = [...responses].sort((a, b) => votesFor(b) - votesFor(a))
+  if (id === undefined) throw failureOf(error)
+  return requireNode(state, id).id
 }
 
 async function withSimilarTopic(failure: Failure, state: ClusterState, timeoutMs: number): Promise<Failure> {

@@ -18,6 +18,6 @@ export const administrationMutants: readonly Mutant[] = [
     name: 'revoked-password-relayed',
     about: 'a client of a stale broker can change the cluster with a revoked password',
     file: 'lib/node/server/network/stale-requests.ts',
-    edits: [['login.credentialVersion === undefined', 'true']],
+    edits: [['provisional.credentialVersion === undefined', 'true']],
   },
 ]

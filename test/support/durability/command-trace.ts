@@ -12,7 +12,8 @@ const exceptions: Readonly<Record<string, RegExp>> = {
   'devices and settings of the kernel': /^\/(dev\/(?!shm\/)|proc\/)/,
   'the code cache, which has checksums': /\/dist\/compiled\//,
   logs: /\/(node-\d+|chaos\/\d+)\.log(\.\w+)?$|\/samsa-logs-\w+\//,
-  'locks and state of running processes': /\/(up\.lock|chaos\/(run\.pid|news\.json)|\.samsa-ports-\d+\/\d+)$/,
+  'locks and state of running processes':
+    /\/(up\.lock|chaos\/(run\.pid|news\.json|[\w-]+\.role)|\.samsa-ports-\d+\/\d+)$/,
   'temporary clusters': /\/samsa-(app|exec|fixture)-\w{6}\//,
 }
 

@@ -50,7 +50,7 @@ export class StaleRequests {
     return this.#isLeased ? undefined : { credentialVersion: this.#deps.credentialVersion(principal) }
   }
 
-  /** Whether the user's credentials have turned out to differ from those of a provisional session. */
+  /** Whether the user's credentials have changed since a provisional session was authenticated. */
   isRevoked(principal: string, provisional: ProvisionalSession): boolean {
     if (provisional.credentialVersion === undefined) return false
     if (provisional.credentialVersion !== this.#deps.credentialVersion(principal)) {
@@ -68,7 +68,7 @@ export class StaleRequests {
 
   /**
    * Resolves with whether a change that may be stale can start, or with false if its client has left. `isRedirected`
-   * tells whether another broker would decide the change. Throws ApiError.
+   * returns whether another broker would decide the change. Throws ApiError.
    */
   async admit(api: string, request: unknown, source: RequestSource, isRedirected: () => boolean): Promise<boolean> {
     // A relay cannot see whether the client is still waiting.

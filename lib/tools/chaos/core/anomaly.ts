@@ -1,7 +1,7 @@
 /** The anomalies that a history can reveal. */
 import type { Offset } from '../../../common/ids.ts'
 
-/** The kinds of anomalies, with their descriptions for users. */
+/** The kinds of anomalies, worst first, with their descriptions for users. */
 export const anomalyKinds = {
   lost: 'acknowledged, but missing at the end',
   doubled: 'stored at two offsets',
@@ -90,7 +90,9 @@ export class Findings {
     }
     const newRow = { first: finding, last: finding, count: 1 }
     this.#open.set(key, newRow)
-    if (this.#rows.length < maxRows) this.#rows.push(newRow)
+    // Losses are found last, and must not be crowded out by milder anomalies.
+    if (this.#rows.length < maxRows || this.#rows.every(({ first }) => first.kind !== finding.kind))
+      this.#rows.push(newRow)
     else this.#omitted++
   }
 

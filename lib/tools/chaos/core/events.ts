@@ -26,6 +26,11 @@ export interface BegunEvent {
   readonly isPeer?: boolean
   /** A longer pause of any client is an anomaly. */
   readonly maxOutageMs?: Millis
+  /** Absent for acks=all. */
+  readonly acks?: 1
+  readonly isUnclean?: boolean
+  /** The ways in which the cluster's own settings are weaker. */
+  readonly warnings?: readonly string[]
 }
 
 /** The workloads of a run: only plain records, or additionally transactional processors or mixed tenants. */
@@ -200,6 +205,8 @@ export interface EndedEvent {
   readonly missedFaults: number
   /** The number of unexpected node exits. */
   readonly crashes: number
+  /** The reason why the user's scenario has failed. */
+  readonly scenarioFailure?: string | undefined
   /** The start and end offset of each partition, or null if the partition could not be read. */
   readonly ends: readonly (readonly [start: Offset, end: Offset] | null)[]
 }
@@ -296,6 +303,7 @@ const shapes: Readonly<Record<ChaosEvent['e'], Shape>> = {
     wallClock: isNumber,
     workload: (value) => value === undefined || workloadKinds.some((kind) => kind === value),
     isPeer: (value) => value === undefined || isTruth(value),
+    warnings: (value) => value === undefined || listOf(isText)(value),
     maxOutageMs: (value) => value === undefined || isNumber(value),
   },
   sent: records,

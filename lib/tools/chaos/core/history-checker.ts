@@ -155,6 +155,7 @@ export class HistoryChecker {
       ended !== undefined &&
       ended.recovered &&
       ended.missedFaults === 0 &&
+      ended.scenarioFailure === undefined &&
       ended.crashes === 0
     return {
       passed:

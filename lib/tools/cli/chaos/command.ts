@@ -56,7 +56,7 @@ function addFault(chaos: CliCommand, kind: FaultKind): unknown {
     if (row.action === 'stop') withGrace(signal)
     return signal.handler(loadProcesses, row.action)
   }
-  const run = async (words: readonly string[], flags: ChaosFlags & FaultOptions): Promise<void> =>
+  const run = async (words: readonly string[], flags: ChaosFlags & FaultOptions): Promise<number> =>
     (await loadFaults()).chaosFault(kind, words, flags)
   if (row.scope === 'sides')
     return command
@@ -80,7 +80,8 @@ function addCommon(chaos: CliCommand): void {
   declareAct(chaos, 'heal')
     .description('remove all disk, clock, network and client faults')
     .argument('[nodes...]', `${targets} (default: all)`)
-    .examples('samsa chaos heal', 'samsa chaos heal 2')
+    .option('--all', 'undo every fault of the cluster: also resume paused nodes, and start nodes that are down')
+    .examples('samsa chaos heal', 'samsa chaos heal 2', 'samsa chaos heal --all')
     .handler(async () => (await loadFaults()).chaosHeal)
   declareChaosRun(chaos).handler(async () => (await import('./run.ts')).chaosRun)
   declareChaosApp(chaos).handler(async () => (await import('./application.ts')).chaosApplication)

@@ -1,5 +1,8 @@
 /** The subcommands of `samsa chaos` that inject a fault into running nodes, and `samsa chaos heal`. */
-import { targetNodes } from '../../local-cluster/node-targets.ts'
+import { usageFailure } from '../../common/failure.ts'
+import { faultTargets } from '../../local-chaos/fault-roles.ts'
+import type { NodeOutcome } from '../../local-chaos/node-actions.ts'
+import { injectFor, repairNodes } from './repairs.ts'
 import { printOutcomes } from './process-commands.ts'
 import {
   type FaultKind,
@@ -9,7 +12,7 @@ import {
   injectionOf,
 } from '../../../common/fault-table.ts'
 import { parseSides, type FaultOptions, linkEnds, parseFaultOptions } from '../../chaos/fault-values.ts'
-import { type FaultOutcome, healNodes, inject } from '../../local-chaos/fault-injection.ts'
+import { type FaultOutcome, inject } from '../../local-chaos/fault-injection.ts'
 import type { ChaosFlags } from './flags.ts'
 import { requireState, type ClusterState } from '../../local-cluster/cluster-state.ts'
 
@@ -18,18 +21,21 @@ export async function chaosFault(
   kind: FaultKind,
   words: readonly string[],
   flags: ChaosFlags & FaultOptions,
-): Promise<void> {
+): Promise<number> {
   const startedAt = performance.now()
   const parameters = parseFaultOptions(kind, flags, 'flags')
   const state = await requireState(flags.dir)
   const timeoutMs = flags.timeout * 1000
-  const injections = await injectionsFor(kind, words, parameters, state, timeoutMs)
-  await printSettled(
-    kind,
-    injections.map((injection) => inject(state, injection, timeoutMs)),
-    startedAt,
-    flags,
-  )
+  return injectFor('heal', flags, async () => {
+    const injections = await injectionsFor(kind, words, parameters, state, timeoutMs)
+    await printSettled(
+      kind,
+      injections.map((injection) => inject(state, injection, timeoutMs)),
+      startedAt,
+      flags,
+    )
+    return injections.flatMap((injection) => (injection.scope === 'sides' ? injection.groups.flat() : injection.node))
+  })
 }
 
 async function injectionsFor(
@@ -42,10 +48,10 @@ async function injectionsFor(
   const { scope } = faultTable[kind]
   if (scope === 'sides') return words.map((word) => ({ scope, groups: parseSides(word) }))
   if (scope !== 'link')
-    return (await targetNodes(words, state, timeoutMs, 'runningBroker')).map(({ id }) =>
+    return (await faultTargets('heal', words, state, timeoutMs, 'runningBroker')).map(({ id }) =>
       injectionOf(kind, parameters, id),
     )
-  const ends = await Promise.all(words.map((word) => targetNodes([word], state, timeoutMs)))
+  const ends = await Promise.all(words.map((word) => faultTargets('heal', [word], state, timeoutMs)))
   const ids = ends.flat().map(({ id }) => id)
   return [injectionOf(kind, parameters, ...linkEnds(words, ids))]
 }
@@ -65,10 +71,14 @@ export async function printSettled(
 }
 
 /** Removes all faults of the nodes, or of all nodes if none is named. */
-export async function chaosHeal(words: readonly string[], flags: ChaosFlags): Promise<void> {
+export async function chaosHeal(words: readonly string[], flags: ChaosFlags & { readonly all?: true }): Promise<void> {
   const startedAt = performance.now()
-  const state = await requireState(flags.dir)
-  const timeoutMs = flags.timeout * 1000
-  const nodes = words.length === 0 ? state.nodes : await targetNodes(words, state, timeoutMs)
-  printOutcomes('heal', await healNodes(state, nodes, timeoutMs), startedAt, flags)
+  if (flags.all === true && words.length > 0) throw usageFailure('--all cannot be combined with a list of nodes.')
+  const outcomes: NodeOutcome[] = []
+  // A paused node cannot be healed, and a node cannot start while its peers are cut off from it.
+  for (const repair of flags.all === true ? (['resume', 'heal', 'start'] as const) : (['heal'] as const)) {
+    const repaired = await repairNodes(repair, words.length === 0 ? ['all'] : words, flags)
+    outcomes.push(...repaired.filter(({ changed }) => changed || repair === 'heal'))
+  }
+  printOutcomes('heal', outcomes, startedAt, flags)
 }

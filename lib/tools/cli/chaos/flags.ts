@@ -8,8 +8,10 @@ import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts
 import { integer } from '../../common/values.ts'
 import { seconds } from '../shared/parsers.ts'
 import { type FaultKind, faultOptionFlags, faultTable, optionsOfFault } from '../../../common/fault-table.ts'
+import { configEntry } from '../shared/config-units.ts'
 
-export const targets = 'node ids, "controller" for the active one, "leader:TOPIC/PARTITION", "random" or "all"'
+export const targets =
+  'node ids, "controller" for the active one, "leader:TOPIC/PARTITION", "coordinator:GROUP", "random" or "all"'
 
 /** Declares a subcommand with the options that all node commands share. */
 export const declareAct = (chaos: CliCommand, name: string) =>
@@ -40,7 +42,8 @@ export const declareStart = (chaos: CliCommand) =>
     'samsa chaos start all --no-wait',
   ).option('--no-wait', 'do not wait until the nodes are ready')
 
-export type ProcessFlags = ChaosFlags & Partial<FlagsOf<typeof withGrace> & FlagsOf<typeof declareStart>>
+export type ProcessFlags = ChaosFlags &
+  Partial<FlagsOf<typeof withGrace> & FlagsOf<typeof declareStart> & { readonly for: string }>
 
 /** Declares the subcommand of a fault with its help and options, but without its arguments. */
 export function declareFault(chaos: CliCommand, kind: FaultKind): CliCommand<[], ChaosFlags> {
@@ -54,6 +57,8 @@ export function declareFault(chaos: CliCommand, kind: FaultKind): CliCommand<[],
     const preset = defaults?.[name] === undefined ? '' : ` (default: ${defaults[name]})`
     if (name !== 'by') command.built.option(faultOptionFlags[name], `${options?.[name]}${preset}`)
   }
+  if (scope !== 'directory' && scope !== 'clients')
+    command.built.option('--for <time>', `wait this long, and then ${repair} the same nodes: 5s`)
   command.examples(...(help?.examples ?? []).map((words) => `samsa chaos ${kind} ${words}`))
   return help?.note === undefined ? command : command.note(help.note)
 }
@@ -95,7 +100,8 @@ export const declareChaosRun = (chaos: CliCommand) =>
   chaos
     .command('run')
     .description('inject random faults under load, check every record, and give a verdict')
-    .option('--seconds <seconds>', 'how long to inject faults', seconds, 60)
+    .argument('[scenario...]', 'a command, after "--", that injects the faults instead of a random schedule')
+    .option('--seconds <seconds>', 'length of the schedule; slow recoveries prolong the run', seconds, 60)
     .option(
       '--seed <number>',
       'random seed; the same seed injects the same faults (default: random, and printed)',
@@ -131,6 +137,16 @@ export const declareChaosRun = (chaos: CliCommand) =>
       'replication factor of the test topic (default: 3, or the number of brokers if there are fewer than 3)',
       integer(1, 99),
     )
+    .addOption(
+      new Option('--acks <who>', 'whether producers wait for the leader, or for all in-sync replicas')
+        .choices(['1', 'all'] as const)
+        .default('all'),
+    )
+    .option(
+      '-c, --config <key=value>',
+      'config of the test topic, such as min.insync.replicas=1; can be repeated',
+      configEntry,
+    )
     .option(
       '--recovery <seconds>',
       'how long to wait for all replicas to be in sync, before the first fault and after the last',
@@ -145,9 +161,10 @@ export const declareChaosRun = (chaos: CliCommand) =>
       'samsa chaos run --faults link,cpu-slow --hold 15s --max-outage 3s',
       'samsa chaos run --workload transactions',
       'samsa chaos run --workload mixed --seconds 120',
+      'samsa chaos run --acks 1 -- ./scenario.sh',
     )
     .note(
-      'This command exits with 0 if there was no anomaly and the cluster recovered, with 1 after an anomaly or a failed recovery, and with 130 if it was interrupted without an anomaly.',
+      'This command exits with 0 if there was no anomaly and the cluster recovered, with 1 after an anomaly, a failed scenario or a failed recovery, and with 130 if it was interrupted without an anomaly.',
     )
 
 export type ChaosRunFlags = FlagsOf<typeof declareChaosRun>

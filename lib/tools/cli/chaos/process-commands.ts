@@ -2,7 +2,9 @@
 import { duration } from '../../../common/quantities.ts'
 import { actOnNodes, type NodeOutcome, type ProcessAction, ready } from '../../local-chaos/node-actions.ts'
 import { requireState } from '../../local-cluster/cluster-state.ts'
-import { targetNodes } from '../../local-cluster/node-targets.ts'
+import { faultTargets } from '../../local-chaos/fault-roles.ts'
+import { exit } from '../../common/failure.ts'
+import { injectFor, repairNodes } from './repairs.ts'
 import type { DirFlags } from '../shared/base-command.ts'
 import { print, printJson, say } from '../shared/output.ts'
 import type { ProcessFlags } from './flags.ts'
@@ -22,25 +24,23 @@ export function printOutcomes(
     )
 }
 
-/** How many seconds to wait for concurrent commands to start enough voters for a majority. */
-const majorityTimeout = 1
-
 /** Runs the command. */
 export async function chaosProcesses(
   action: ProcessAction,
   words: readonly string[],
   flags: ProcessFlags,
-): Promise<void> {
+): Promise<number> {
   const startedAt = performance.now()
-  const state = await requireState(flags.dir)
-  const candidates = action === 'start' ? 'down' : action === 'resume' ? 'paused' : 'running'
-  const nodes = await targetNodes(words, state, flags.timeout * 1000, candidates)
-  const outcomes = await actOnNodes(
-    action,
-    state,
-    nodes,
-    { ...flags, majorityTimeout, warn: say },
-    words.includes('all'),
-  )
-  printOutcomes(action, outcomes, startedAt, flags)
+  if (action === 'start' || action === 'resume') {
+    printOutcomes(action, await repairNodes(action, words, flags), startedAt, flags)
+    return exit.ok
+  }
+  const repair = action === 'pause' ? 'resume' : 'start'
+  return injectFor(repair, flags, async () => {
+    const state = await requireState(flags.dir)
+    const nodes = await faultTargets(repair, words, state, flags.timeout * 1000)
+    const outcomes = await actOnNodes(action, state, nodes, { ...flags, warn: say }, words.includes('all'))
+    printOutcomes(action, outcomes, startedAt, flags)
+    return outcomes.flatMap(({ id, changed }) => (changed ? id : []))
+  })
 }

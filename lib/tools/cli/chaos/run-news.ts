@@ -19,7 +19,10 @@ const anomaliesIn = (anomalies: number, acknowledged: number): string =>
 export function progressNews({ seed, elapsedMs, durationMs, ...view }: ScreenView): ChaosNews {
   const { faultsBegun, faultsPlanned, anomalies, counts } = view
   const seconds = (ms: number): number => Math.round(Math.min(ms, durationMs) / 1000)
-  const done = `${seconds(elapsedMs)} of ${seconds(durationMs)} s, fault ${faultsBegun} of ${faultsPlanned}`
+  const done =
+    faultsPlanned === 0
+      ? 'running a scenario'
+      : `${seconds(elapsedMs)} of ${seconds(durationMs)} s, fault ${faultsBegun} of ${faultsPlanned}`
   return {
     at: Date.now(),
     text: `Chaos run with seed ${seed}: ${done}, ${anomaliesIn(anomalies, counts.acknowledged)}`,

@@ -25,10 +25,14 @@ const maxPartitions = 12
 
 /** The progress display. Call `close` before printing anything else. */
 export class ChaosScreen {
-  readonly #isTerminal = process.stderr.isTTY
+  readonly #isTerminal: boolean
   #drawnLines = 0
   #rates: (readonly [atMs: number, acknowledged: number])[] = []
   #printedAt = -Infinity
+
+  constructor(style: 'screen' | 'lines') {
+    this.#isTerminal = style === 'screen'
+  }
 
   /** Updates the screen; without a terminal, prints a line every ten seconds. */
   show(view: ScreenView): void {

@@ -28,36 +28,57 @@ import { describeDownNode, downNodes } from '../../local-cluster/readiness.ts'
 import { activeController } from '../../local-cluster/node-targets.ts'
 import { terminationSignals } from '../../../platform/signals.ts'
 import { faultsIn, faultTable } from '../../../common/fault-table.ts'
+import { quoteForShell } from '../../../platform/shell.ts'
+import { requireCommand } from '../exec/command-process.ts'
+import { scenarioScript } from './scenario-script.ts'
+import { compareSettings } from './weaker-settings.ts'
 
 /** Runs the faults, and prints the verdict. */
-export async function chaosRun(flags: ChaosRunFlags): Promise<number> {
+export async function chaosRun(scenario: readonly string[], flags: ChaosRunFlags): Promise<number> {
+  if (scenario.length > 0) {
+    if ((flags.faults ?? flags.hold) !== undefined)
+      throw usageFailure('--faults and --hold cannot be combined with a scenario, which injects its own faults.')
+    requireCommand(scenario)
+  }
   const state = await requireState(flags.dir)
-  return withRunLock(state.dir, () => runOn(state, flags))
+  return withRunLock(state.dir, () => runOn(state, scenario, flags))
 }
 
-async function runOn(state: ClusterState, flags: ChaosRunFlags): Promise<number> {
-  const options = optionsOf(state, flags)
+/** Checks that the cluster is ready for a run, and returns the run's options. Throws Failure. */
+async function prepareRun(state: ClusterState, scenario: readonly string[], flags: ChaosRunFlags): Promise<RunOptions> {
+  const options = { ...optionsOf(state, flags), ...(scenario.length > 0 && { kinds: [] }) }
   const down = await downNodes(state)
   if (down.length > 0)
     throw new Failure(exit.conflict, 'a chaos run needs all nodes to be running.', {
       advice: down.map((each) => describeDownNode(each, flags.dir)).join('\n'),
     })
-  const actions = chaosActions(flags.dir, 30_000, say)
-  if (scheduleOf(options).length === 0)
+  if (scenario.length === 0 && scheduleOf(options).length === 0)
     throw usageFailure(
       `a run of ${flags.seconds} s is too short to inject a fault.`,
       `Increase --seconds, or reduce ${flags.hold === undefined ? '' : '--hold or '}--pause-between.`,
     )
   // `heal` fails if fault injection is disabled, so calling it here reports that problem before the run starts.
-  if (options.kinds.some((kind) => faultTable[kind].repair === 'heal' || isDiskLoss(kind))) await actions.heal()
+  if (options.kinds.some((kind) => faultTable[kind].repair === 'heal' || isDiskLoss(kind)))
+    await chaosActions(flags.dir, 30_000, say).heal()
   if (options.kinds.some(isDiskLoss)) await requireRedundancy(state, options)
-  const screen = new ChaosScreen()
+  const comparison = await queryNodes(state.nodes, options.recoveryMs, (cluster) => compareSettings(cluster, options))
+  return {
+    ...options,
+    comparison,
+    scenario: scenario.length === 0 ? undefined : scenarioScript(scenario, state, options.topic),
+  }
+}
+
+async function runOn(state: ClusterState, scenario: readonly string[], flags: ChaosRunFlags): Promise<number> {
+  const options = await prepareRun(state, scenario, flags)
+  // A redrawn screen would overwrite the output of a scenario.
+  const screen = new ChaosScreen(process.stderr.isTTY && scenario.length === 0 ? 'screen' : 'lines')
   const file = await HistoryFile.create(state.dir, options.seed, new Date())
   const stop = new AbortController()
   const names = new Map<number, string>()
   const deps: ChaosDeps = {
     client: localClientDeps(state.dir),
-    actions,
+    actions: chaosActions(flags.dir, 30_000, say),
     disks: diskActions(state.dir, options.recoveryMs),
     controller: () => activeController(state, 1500).catch(() => undefined),
     processes: async () => processesOf(await requireState(flags.dir)),
@@ -73,7 +94,7 @@ async function runOn(state: ClusterState, flags: ChaosRunFlags): Promise<number>
     const verdict = await runWithProgress(run, options, deps, state.dir, flags.json === true ? undefined : screen)
     await tellPages(state.dir, verdictNews(verdict))
     await file.close()
-    await report(verdict, flags, { history: file.path, repeat: repeatLine(options, flags) })
+    await report(verdict, flags, { history: file.path, repeat: repeatLine(options, scenario, flags) })
     if (verdict.passed) await removeTopics(state, topicsOf(options))
     return verdict.ended?.reason === 'interrupted' && verdict.passed
       ? exit.interrupted
@@ -160,6 +181,8 @@ function optionsOf(state: ClusterState, flags: ChaosRunFlags): RunOptions {
     replicas,
     nodes: state.nodes.map(({ id }) => id),
     brokers,
+    acks: flags.acks === '1' ? 1 : undefined,
+    topicConfigs: Object.fromEntries(flags.config ?? []),
     recoveryMs: flags.recovery * 1000,
     holdMs: flags.hold === undefined ? undefined : parseTimeLimit('--hold', flags.hold),
     maxOutageMs: flags.maxOutage === undefined ? undefined : parseTimeLimit('--max-outage', flags.maxOutage),
@@ -174,10 +197,12 @@ async function runWithProgress(
   screen: ChaosScreen | undefined,
 ): Promise<Verdict> {
   const faultsPlanned = scheduleOf(options).reduce((sum, fault) => sum + (fault.with === undefined ? 1 : 2), 0)
+  const plan =
+    options.scenario === undefined
+      ? `Seed ${options.seed}: ${plural(faultsPlanned, 'fault')} in at least ${options.durationMs / 1000} s`
+      : 'Running the scenario'
   if (screen !== undefined)
-    say(
-      `Seed ${options.seed}: at most ${plural(faultsPlanned, 'fault')} in ${options.durationMs / 1000} s on topic ${options.topic}. Ctrl-C heals all faults and prints the verdict so far.`,
-    )
+    say(`${plan} on topic ${options.topic}. Ctrl-C heals all faults and prints the verdict so far.`)
   let drawing: Promise<void> | undefined
   const draw = async (): Promise<void> => {
     const processes = await deps.processes()
@@ -240,7 +265,7 @@ function notRecovered({ message, partitions }: UnhealthyClusterError, flags: Cha
   })
 }
 
-function repeatLine(options: RunOptions, flags: ChaosRunFlags): string {
+function repeatLine(options: RunOptions, scenario: readonly string[], flags: ChaosRunFlags): string {
   const workload = options.workload === 'records' ? '' : ` --workload ${options.workload}`
   const faults = flags.faults === undefined ? '' : ` --faults ${options.kinds.join(',')}`
   const pause = options.pauseMs === runDefaults.pauseBetween * 1000 ? '' : ` --pause-between ${options.pauseMs / 1000}`
@@ -249,5 +274,9 @@ function repeatLine(options: RunOptions, flags: ChaosRunFlags): string {
   const factor = flags.replicationFactor === undefined ? '' : ` --replication-factor ${flags.replicationFactor}`
   const hold = options.holdMs === undefined ? '' : ` --hold ${options.holdMs}ms`
   const outage = options.maxOutageMs === undefined ? '' : ` --max-outage ${options.maxOutageMs}ms`
-  return `samsa chaos run${workload} --seed ${options.seed} --seconds ${options.durationMs / 1000}${faults}${pause}${partitions}${rate}${factor}${hold}${outage}${dirFlag(flags.dir)}`
+  const acks = options.acks === undefined ? '' : ` --acks ${options.acks}`
+  const configs = (flags.config ?? []).map((entry) => ` --config ${quoteForShell(entry.join('='))}`).join('')
+  const schedule = scenario.length > 0 ? '' : ` --seed ${options.seed} --seconds ${options.durationMs / 1000}`
+  const command = scenario.length > 0 ? ` -- ${scenario.map((word) => quoteForShell(word)).join(' ')}` : ''
+  return `samsa chaos run${workload}${schedule}${faults}${pause}${partitions}${rate}${factor}${hold}${outage}${acks}${configs}${dirFlag(flags.dir)}${command}`
 }

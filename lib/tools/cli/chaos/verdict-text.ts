@@ -7,6 +7,7 @@ import { linesAround } from '../../local-chaos/history-file.ts'
 import { printMixedReport } from './mixed-report.ts'
 import { count, duration, plural } from '../../../common/quantities.ts'
 import { print, printJson, styled, table } from '../shared/output.ts'
+import { describeDurability } from '../../chaos/core/durability.ts'
 
 /** The location of the history, and the command that repeats the run. */
 export interface VerdictPlace {
@@ -31,6 +32,17 @@ export function printVerdictJson(verdict: Verdict, { history, repeat }: VerdictP
     recovered: ended?.recovered ?? false,
     missedFaults: ended?.missedFaults ?? 0,
     crashes: ended?.crashes ?? 0,
+    scenarioFailure: ended?.scenarioFailure ?? null,
+    settings:
+      begun === undefined
+        ? null
+        : {
+            acks: String(begun.acks ?? 'all'),
+            replicationFactor: begun.replicationFactor,
+            minInsyncReplicas: begun.minInsyncReplicas,
+            uncleanElections: begun.isUnclean ?? null,
+          },
+    warnings: gapsOf(verdict),
     anomalyCount,
     anomalies,
     records,
@@ -78,7 +90,9 @@ export async function printVerdict(verdict: Verdict, { history, repeat }: Verdic
     )
   }
   printMixedReport(verdict.mixed)
-  for (const anomaly of anomalies.slice(0, maxAnomalies)) await printAnomaly(anomaly, history)
+  const rankOf = ({ kind }: Anomaly): number => Object.keys(anomalyKinds).indexOf(kind)
+  const worstFirst = [...anomalies].sort((a, b) => rankOf(a) - rankOf(b))
+  for (const anomaly of worstFirst.slice(0, maxAnomalies)) await printAnomaly(anomaly, history)
   const kept = anomalies.length < anomalyCount ? `${count(anomalies.length)} in total` : 'all'
   if (anomalyCount > maxAnomalies)
     print(`… and ${plural(anomalyCount - maxAnomalies, 'more anomaly', 'more anomalies')}; --json prints ${kept}.\n`)
@@ -102,10 +116,25 @@ export async function printVerdict(verdict: Verdict, { history, repeat }: Verdic
     print(
       `${plural(committed + aborted + unconfirmed, 'transaction')}: ${count(committed)} committed, ${count(aborted)} aborted, ${count(unconfirmed)} with unknown outcome.`,
     )
+  printScope(verdict)
   if (verdict.ended?.reason === 'interrupted') print('Interrupted before the last fault.')
   for (const reason of otherProblems(verdict)) print(styled(reason, 'red'))
   print(`History: ${history}`)
   if (repeat !== undefined) print(`Repeat:  ${repeat}`)
+}
+
+function printScope(verdict: Verdict): void {
+  const { begun } = verdict
+  if (begun !== undefined) print(`Tested:  acks=${begun.acks ?? 'all'}, ${describeDurability(begun)}`)
+  for (const gap of gapsOf(verdict)) print(styled(gap, 'yellow'))
+}
+
+/** Describes the faults and settings that a run has not tested. */
+function gapsOf({ begun, faults }: Verdict): readonly string[] {
+  const { kinds = [], warnings = [] } = begun ?? {}
+  const missing = kinds.filter((kind) => !faults.some((fault) => fault.kind === kind))
+  if (missing.length > 0) return [`The run ended before it injected these faults: ${missing.join(', ')}.`, ...warnings]
+  return faults.length === 0 ? ['No fault was observed.', ...warnings] : warnings
 }
 
 /** Returns the reasons, apart from anomalies, why a run failed. */
@@ -115,6 +144,7 @@ function otherProblems({ begun, ended }: Verdict): readonly string[] {
     return ['The history has no end event: the run was killed, and records lost near its end cannot be detected.']
   const unread = ended.ends.flatMap((end, partition) => (end === null ? [partition] : []))
   return [
+    ...(ended.scenarioFailure === undefined ? [] : [`The scenario failed: ${ended.scenarioFailure}.`]),
     ...(ended.recovered
       ? []
       : ['Not recovered: after the last fault, some partitions did not become fully in sync and writable in time.']),

@@ -24,11 +24,14 @@ export class SuiteFaults {
   readonly #startedAt = performance.now()
   readonly #stop = new AbortController()
   readonly #events: (FaultEvent | HealedEvent)[] = []
+  readonly #failures: string[] = []
+  readonly #kinds: readonly FaultKind[]
   readonly #watch: TopicWatch
   readonly #client: Cluster
   readonly #running: Promise<unknown>
 
   constructor(state: ClusterState, kinds: readonly FaultKind[], seed: number) {
+    this.#kinds = kinds
     const client = localClientDeps(state.dir)
     const brokers = state.nodes.flatMap(({ id, host, port }) => (port === null ? [] : [{ id, host, port }]))
     this.#client = chaosClient(brokers, client)
@@ -50,8 +53,9 @@ export class SuiteFaults {
     const log = {
       now,
       add: (event: FaultEvent | HealedEvent) => void this.#events.push(event),
-      // Errors are expected while faults are being injected.
-      trouble: (who: string, error: unknown) => void `${who}: ${messageOf(error)}`,
+      trouble: (who: string, error: unknown): void => {
+        if (!this.#stop.signal.aborted) this.#failures.push(`  ${who} failed: ${messageOf(error)}`)
+      },
     }
     const pauseMs = runDefaults.pauseBetween * 1000
     const plan = { seed, durationMs: longestMs, pauseMs, kinds, nodes: state.nodes.length, partitions: 1000 }
@@ -67,11 +71,15 @@ export class SuiteFaults {
     this.#client.close()
     await Promise.race([this.#running, delay(systemClock, 5000)])
     const time = (ms: number): string => `${(ms / 1000).toFixed(1)} s`
-    return this.#events.flatMap((event) => {
+    const missing = new Set<string>(this.#kinds)
+    const injected = this.#events.flatMap((event) => {
       if (event.e !== 'fault' || event.t > ended) return []
+      missing.delete(event.kind)
       const healed = this.#events.find((other) => other.e === 'healed' && other.id === event.id)
       const until = healed === undefined || healed.t > ended ? 'the end' : time(healed.t)
       return [`${time(event.t).padStart(8)} to ${until}: ${event.what}`]
     })
+    const lines = [...injected, ...this.#failures]
+    return lines.length === 0 || missing.size === 0 ? lines : [...lines, `  not injected: ${[...missing].join(', ')}`]
   }
 }

@@ -1,0 +1,50 @@
+/** Runs a user's scenario, and records the faults that it causes. A fault counts only if it is observed. */
+import type { Clock } from '../../common/deps.ts'
+import { messageOf } from '../../common/errors.ts'
+import type { Millis } from '../../common/ids.ts'
+import { delay } from '../../io/delay.ts'
+import type { FaultEvent } from './core/events.ts'
+import type { FaultLog } from './fault-injector.ts'
+
+/** An active fault, which its description identifies. */
+export type ObservedFault = Pick<FaultEvent, 'kind' | 'nodes' | 'what'>
+
+/** A program that injects faults in place of a schedule. */
+export interface Scenario {
+  /** Runs the program until it ends or `signal` is aborted. Rejects if the program fails. */
+  play(signal: AbortSignal): Promise<void>
+  observe(): Promise<readonly ObservedFault[]>
+}
+
+const pollMs: Millis = 200
+
+/** Resolves with the reason why the scenario has failed, or with undefined. The caller must heal the cluster. */
+export async function playScenario(
+  scenario: Scenario,
+  log: FaultLog,
+  clock: Clock,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const active = new Map<string, number>()
+  let lastId = 0
+  const record = (faults: readonly ObservedFault[]): void => {
+    for (const [what, id] of active)
+      if (!faults.some((fault) => fault.what === what) && active.delete(what))
+        log.add({ e: 'healed', t: log.now(), id })
+    for (const fault of faults.filter(({ what }) => !active.has(what))) {
+      active.set(fault.what, ++lastId)
+      log.add({ e: 'fault', t: log.now(), id: lastId, ...fault })
+    }
+  }
+  const ended = new AbortController()
+  const playing = scenario
+    .play(signal)
+    .then(() => undefined, messageOf)
+    .finally(() => ended.abort())
+  for (let isLast = false; !isLast; await delay(clock, pollMs, ended.signal)) {
+    isLast = ended.signal.aborted
+    await scenario.observe().then(record, (error: unknown) => log.trouble('scenario', error))
+  }
+  record([])
+  return signal.aborted ? undefined : playing
+}

@@ -1,0 +1,79 @@
+/** Runs docs/test/scenarios.md, and tests the selectors and repairs that scenarios use. */
+import { readFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import t from 'tap'
+import { assertMatch } from '../../../support/assertions.ts'
+import { runChild, startChild } from '../../../support/children.ts'
+import { program, removeFolder, temporaryFolder } from '../../../support/node-process.ts'
+import { until } from '../../../support/waiting.ts'
+
+t.setTimeout(900_000)
+
+const page = await readFile('docs/test/scenarios.md', 'utf8')
+const cwd = await temporaryFolder()
+const env = { ...process.env, SAMSA_BOOTSTRAP: '', SAMSA_DIR: join(cwd, 'c'), PATH: `${cwd}:${process.env.PATH}` }
+const shell = (line: string) => runChild('sh', ['-c', line], { cwd, env })
+const json = async (line: string) => JSON.parse((await shell(`samsa ${line} --json`)).stdout)
+const changedBy = async (line: string) =>
+  (await json(`chaos ${line}`)).nodes.flatMap(({ id, changed }) => (changed ? id : []))
+
+await writeFile(join(cwd, 'samsa'), `#!/bin/sh\nexec "${process.execPath}" "${program}" "$@"\n`, { mode: 0o755 })
+for (const [, name, script] of page.matchAll(/^```sh\n# (\S+)\n([^`]*)/gm)) await writeFile(join(cwd, name), script)
+t.teardown(async () => {
+  await shell('samsa down --wipe --grace 2')
+  await removeFolder(cwd)
+})
+const { nodes } = await json('up --port 0')
+
+t.test('a plain kill is observed and undone, a failing script fails, and weaker topics are named', async (t) => {
+  await shell('samsa topic create single --replication-factor 1')
+  const { code, stdout } = await shell(
+    `samsa chaos run --rate 50 --json -- sh -c 'echo text; kill -9 ${nodes[2].pid}; sleep 1; exit 7'`,
+  )
+  t.equal(code, 1)
+  assertMatch(t, JSON.parse(stdout), {
+    anomalyCount: 0,
+    crashes: 0,
+    recovered: true,
+    scenarioFailure: '"sh" exited with 7',
+    faults: [{ kind: 'down', nodes: [3] }],
+    settings: { acks: 'all', replicationFactor: 3, minInsyncReplicas: 2, uncleanElections: false },
+    warnings: [/^Topic "single" has weaker settings than this run tested: 1 replica,/],
+  })
+  assertMatch(t, await shell('samsa chaos run --faults kill -- true'), { code: 2, stderr: /--faults/ })
+})
+
+t.test('the scenarios of the manual have their verdicts', async (t) => {
+  const commands = page.match(/^samsa chaos run .*/gm)
+  t.equal(commands.length, 4)
+  for (const command of commands) {
+    const expected = command.endsWith('# passes')
+      ? { code: 0, stdout: /^0 anomalies in .* [1-9]\d* faults?,/m }
+      : { code: 1, stdout: /not counted\.\n\nlost / }
+    const result = await shell(command)
+    if (result.code !== expected.code) t.comment(result.stderr + result.stdout)
+    assertMatch(t, result, expected, command)
+  }
+})
+
+t.test('a repair by role reaches the node that has received the fault', async (t) => {
+  await shell('samsa topic create orders --partitions 1')
+  for (const [fault, repair, role] of [
+    ['kill', 'start', 'leader:orders/0'],
+    ['kill', 'start', 'coordinator:billing'],
+    ['pause', 'resume', 'controller'],
+  ]) {
+    const [id] = await changedBy(`${fault} ${role}`)
+    t.strictSame(await changedBy(`${repair} ${role}`), [id], role)
+  }
+})
+
+t.test('"heal --all" undoes every kind of fault, and an interrupted --for undoes its own', async (t) => {
+  await shell('samsa chaos slow 1 2 --delay 10ms; samsa chaos pause 2; samsa chaos kill 3')
+  t.strictSame(await changedBy('heal --all'), [2, 1, 2, 3])
+  const child = await startChild(join(cwd, 'samsa'), ['chaos', 'pause', '2', '--for', '1h'], { cwd, env })
+  await until('the node is paused', () => child.stdout().includes('Node 2'))
+  child.process.kill('SIGINT')
+  assertMatch(t, await child.ended, { code: 130 })
+  t.strictSame(await changedBy('heal --all'), [])
+})
