@@ -20,7 +20,7 @@ import { durationMs } from '../plan.ts'
 import { currentWorld } from '../world/world.ts'
 import { AdminHistory } from './history.ts'
 import { sessionMs } from './plan.ts'
-import { config, configuredTopic, mechanism, permission, present, topic, user } from './resources.ts'
+import { config, configuredTopic, mechanism, permission, present, type Resource, topic, user } from './resources.ts'
 
 const [recreated, retention] = [topic('recreated'), config('retention.ms')]
 const [account, grant] = [user('bob'), permission('bob')]
@@ -49,31 +49,33 @@ function pickBroker({ brokerIds, choice }: Context, isPreferred: (id: NodeId) =>
   return choice.pick(brokerIds.some(isPreferred) ? brokerIds.filter(isPreferred) : brokerIds)
 }
 
-const adminClient: Caller = (context) => {
-  const { choice, history, trace } = context
-  const sent = new SentRequests()
-  const admin = context.newClient(sent.connect, { requestTimeoutMs: choice.pick([3000, 6000]) })
-  return async () => {
-    connectToAll(admin, context)
-    const resource = choice.pick(resources)
-    const [end, mayBeStale] = [history.begin(resource), history.watchStaleness()]
-    if (resource.read !== undefined && choice.below(4) === 0) {
-      const value = await resource.read(admin)
-      return mayBeStale() ? undefined : end({ action: 'read', value })
+const adminClient =
+  (own: readonly Resource[]): Caller =>
+  (context) => {
+    const { choice, history, trace } = context
+    const sent = new SentRequests()
+    const admin = context.newClient(sent.connect, { requestTimeoutMs: choice.pick([3000, 6000]) })
+    return async () => {
+      connectToAll(admin, context)
+      const resource = choice.pick(own)
+      const [end, mayBeStale] = [history.begin(resource), history.watchStaleness()]
+      if (resource.read !== undefined && choice.below(4) === 0) {
+        const value = await resource.read(admin)
+        return mayBeStale() ? undefined : end({ action: 'read', value })
+      }
+      const { run, requests = 1, ...change } = choice.pick(resource.changes(context.nextSerial()))
+      const [outcome, { length }] = await sent.during(changeApis, () =>
+        run(admin).then(
+          (isAccepted) => (isAccepted === false ? 'rejected' : 'ok'),
+          (error) => (trace(`administration: ${String(error)}`), 'unknown'),
+        ),
+      )
+      const attempts = Math.max(1, length - requests + 1)
+      // A deletion looks up the topic id first, and that read may be stale.
+      const mayHaveMissed = resource === recreated && change.action === 'delete' && (outcome !== 'ok' || attempts > 1)
+      end({ ...change, outcome: mayHaveMissed && mayBeStale() ? 'unknown' : outcome, attempts })
     }
-    const { run, requests = 1, ...change } = choice.pick(resource.changes(context.nextSerial()))
-    const [outcome, { length }] = await sent.during(changeApis, () =>
-      run(admin).then(
-        (isAccepted) => (isAccepted === false ? 'rejected' : 'ok'),
-        (error) => (trace(`administration: ${String(error)}`), 'unknown'),
-      ),
-    )
-    const attempts = Math.max(1, length - requests + 1)
-    // A deletion looks up the topic id first, and that read may be stale.
-    const mayHaveMissed = resource === recreated && change.action === 'delete' && (outcome !== 'ok' || attempts > 1)
-    end({ ...change, outcome: mayHaveMissed && mayBeStale() ? 'unknown' : outcome, attempts })
   }
-}
 
 async function setConfig(connection: Connection, name: string, value: string): Promise<string> {
   const changed = { resourceType: 2, resourceName: configuredTopic, configs: [{ name, value, configOperation: 0 }] }
@@ -151,13 +153,20 @@ const returningUser: Caller = (context) => {
   }
 }
 
+const callers = [
+  ...[resources, resources, [retention], [account]].map(adminClient),
+  plainClient,
+  plainClient,
+  returningUser,
+]
+
 export const administration: Job = async (deps) => {
   const { clock, choice, fail, trace } = deps
   await createTopic(deps.newClient(), configuredTopic, {})
   let serial = 0
   const history = new AdminHistory(deps)
   const context = { ...deps, history, nextSerial: () => ++serial }
-  const runs = [adminClient, adminClient, adminClient, plainClient, returningUser].map(async (caller) => {
+  const runs = callers.map(async (caller) => {
     const call = caller(context)
     while (clock.monotonic() < durationMs) {
       history.observe(resources)

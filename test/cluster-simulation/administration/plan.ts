@@ -13,12 +13,21 @@ const detectorConfigs = {
 }
 
 /** The faults that leave a node running with stale metadata, or delay a request beyond its retry. */
-const staleKinds = ['pause', 'pause', 'cut-link', 'cut-link', 'isolate', 'clients-cut'] as const
+const staleKinds = [
+  'pause',
+  'pause',
+  'cut-link',
+  'cut-link',
+  'cut-link',
+  'isolate',
+  'clients-cut',
+  'clients-cut',
+] as const
 
 export function withAdministration(plan: Plan, choice: Seeded, limits: FaultLimits): Plan {
-  const faults = [1, 2].map(() => {
+  const faults = [1, 2, 3].map(() => {
     const kind = choice.pick(staleKinds.filter((one) => isSurvivable(one, limits)))
-    const holdMs = 1000 + choice.below(14_000)
+    const holdMs = 3000 + choice.below(17_000)
     const [atMs, size] = [5000 + choice.below(durationMs - 5000 - holdMs), choice.below(1000) / 1000]
     return { atMs, holdMs, kind, node: drawNode(choice, kind, limits), size, afterWriteMs: undefined }
   })
