@@ -61,15 +61,20 @@ export class Lease {
     this.#isSelfRenewed = false
   }
 
-  /** Handles the response to a heartbeat that was sent at `sentAt`, unless it reports that the broker is fenced. */
-  granted(sentAt: Millis, grant: Grant, progress: MetadataProgress, now: Millis): void {
+  /**
+   * Handles the response to a heartbeat that was sent at `sentAt`, unless it reports that the broker is fenced. If it
+   * is from this node's own controller, `followedAt` is the time since which a majority of the voters has fetched.
+   */
+  granted(sentAt: Millis, grant: Grant, progress: MetadataProgress, now: Millis, followedAt: Millis = now): void {
     assert(sentAt <= now, 'a response follows its heartbeat')
     const { handoverEndOffset = 0, leaseEndOffset = 0, committedEndOffset = 0 } = grant
     // A new process has no leaderships that it could have lost.
     if (this.endsAt === Infinity) this.#renew(sentAt)
     // A controller that returns from a pause responds to its own broker before it has learned of its successor.
     if (this.#isSelfRenewed && now >= this.endsAt) this.#selfRenewsFrom = now + this.#times.promptMs
-    this.#isSelfRenewed = this.#isController && sentAt >= this.#selfRenewsFrom
+    // Silence does not show that it has none, and neither do the fetches that have waited in its sockets.
+    const isFollowed = followedAt >= this.#selfRenewsFrom - this.#times.promptMs / 2
+    this.#isSelfRenewed = this.#isController && sentAt >= this.#selfRenewsFrom && isFollowed
     if (this.#isController && !this.#isSelfRenewed) return
     if (progress.applied < handoverEndOffset) this.#shorten(now)
     // For other changes, it suffices that the broker is working on its next entry, however large that is. Otherwise an

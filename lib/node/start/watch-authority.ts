@@ -34,6 +34,13 @@ export function watchLease(context: BrokerContext, heartbeatSoon: () => void): L
     heartbeatSoon,
     pausedMs: () => runningClock.pausedMs,
     ping: (peer, timeoutMs) => pingBroker(askNode, peer, timeoutMs, undefined),
+    majoritySilentMs() {
+      const { voters = [] } = quorum.describeIfLeader() ?? {}
+      const silences = voters.map(({ id, lastFetchTimestamp }) =>
+        id === nodeId ? 0 : clock.now() - lastFetchTimestamp,
+      )
+      return silences.sort((a, b) => a - b)[Math.floor(voters.length / 2)] ?? 0
+    },
     observe() {
       const { highWatermark, voters } = quorum.status()
       return {

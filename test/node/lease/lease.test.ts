@@ -134,3 +134,11 @@ t.test('only the confirmations of all followers replace the lease', async (t) =>
   t.equal(confirmedUntil(confirmations, 7, [2, 3]), 1600)
   t.equal(confirmedUntil(confirmations, 7, [2, 3, 4]), -Infinity)
 })
+
+t.test('after a pause, a controller renews its own lease only if a majority still follows it', async (t) => {
+  const lease = afterHeartbeat({}, at(7), 'own')
+  for (const now of [9000, 9500, 10_000]) lease.granted(now, {}, at(7), now, 9000)
+  t.equal(lease.endsAt, 3000)
+  lease.granted(10_500, {}, at(7), 10_500, 10_200)
+  t.equal(lease.endsAt, 12_500)
+})

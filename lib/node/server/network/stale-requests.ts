@@ -9,7 +9,7 @@ import { isApiWithin, isClusterChange } from './request-scope.ts'
 
 /** A SASL session that began at a broker without a lease, which may have accepted a revoked password. */
 export interface ProvisionalSession {
-  /** The version of the user's credentials during authentication. It is cleared once a lease has confirmed that version. */
+  /** The version of the credentials that were checked. It is cleared once a lease has confirmed that version. */
   credentialVersion: string | undefined
 }
 

@@ -18,6 +18,8 @@ export interface LeaseDeps {
   readonly observe: () => Surroundings & MetadataProgress
   /** Resolves with undefined if the peer has not responded. */
   readonly ping: (nodeId: NodeId, timeoutMs: Millis) => Promise<Testimony | undefined>
+  /** Returns the time within which a majority of the voters has fetched from this node, or 0 if it does not lead. */
+  readonly majoritySilentMs: () => Millis
   readonly heartbeatSoon: () => void
 }
 
@@ -130,7 +132,8 @@ export class LeaseWatch implements BrokerSession {
     const now = this.#now()
     // This node's own controller is no witness that a quorum exists.
     if (this.#controller !== this.#deps.nodeId) this.#evidence.controllerResponded(response, now)
-    if (!response.isFenced) this.#lease.granted(sentAt, response, this.#deps.observe(), now)
+    if (!response.isFenced)
+      this.#lease.granted(sentAt, response, this.#deps.observe(), now, now - this.#deps.majoritySilentMs())
     this.#check()
   }
 

@@ -71,6 +71,7 @@ function testBroker() {
     clock,
     logger: silentLogger,
     pausedMs: () => 0,
+    majoritySilentMs: () => 0,
     observe: () => ({ received: 0, applied: 0, peers: [], mayHaveQuorum: true, disk: 'good' }),
   })
   const broker = new BrokerRegistration(options, {

@@ -31,7 +31,7 @@ export function credentialsIn(image: () => SecurityImage): FindCredential {
   }
 }
 
-/** Returns a digest of a principal's credentials, which is equal on two brokers only if they accept the same passwords. */
+/** Returns a digest of a principal's credentials, which is equal on brokers that accept the same passwords. */
 export function credentialVersion({ credentials }: SecurityImage, principal: string): string {
   const keyOf = (mechanism: ScramMechanism): string =>
     credentials.get(credentialKey(principal.slice('User:'.length), mechanism))?.storedKey ?? ''
