@@ -39,7 +39,7 @@ function isAccepted([{ error }]): boolean {
 }
 
 export function topic(name: string): Resource {
-  const settings = { name, partitions: 1, replicationFactor: 1, configs: {} }
+  const settings = { name, partitions: 1, replicationFactor: -1, configs: {} }
   return {
     resource: 'topic',
     name,
