@@ -78,7 +78,8 @@ function brokerProblem(name: string, text: string): string | undefined {
 
 function isIgnored(name: string, text: string): boolean {
   const definition: ConfigDefinition | undefined = isBrokerConfig(name) ? brokerConfigs[name] : overriddenConfig(name)
-  if (definition === undefined) return true
+  // As in Kafka, a prefix applies only if the listener and the mechanism are in lower case.
+  if (definition === undefined || /^listener\.name\..*[A-Z]/.test(name)) return true
   return (definition.effect === 'none' || definition.effect === 'planned') && !isDefault(definition, text)
 }
 

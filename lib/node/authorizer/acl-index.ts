@@ -5,6 +5,8 @@
 import { type Acl, type AclOperation, type AclResourceType, anyName, anyUser } from '../../common/acls.ts'
 import { addTo } from '../../common/lists.ts'
 import { canonicalHost } from './host.ts'
+import { addressBits, type Bits, subnetBits } from '../../common/subnets.ts'
+import { spellingsOf } from './principal-spellings.ts'
 
 /** Principal and host of a request. */
 export interface Requester {
@@ -23,13 +25,18 @@ export interface Resource {
 /** The result of an ACL check. `noAcls` means that no principal has an ACL for the resource. */
 export type Verdict = 'allowed' | 'denied' | 'noAcls'
 
+/** An ACL whose host is parsed, if it is a subnet. */
+interface IndexedAcl extends Acl {
+  readonly subnet: Bits | undefined
+}
+
 /** The ACLs of one pattern, by principal. */
-type PatternAcls = ReadonlyMap<string, readonly Acl[]>
+type PatternAcls = ReadonlyMap<string, readonly IndexedAcl[]>
 
 /** The ACLs of one type of resource. */
 interface TypeAcls {
-  readonly literal: Map<string, Map<string, Acl[]>>
-  readonly prefixed: Map<string, Map<string, Acl[]>>
+  readonly literal: Map<string, Map<string, IndexedAcl[]>>
+  readonly prefixed: Map<string, Map<string, IndexedAcl[]>>
   /** The distinct prefix lengths, so that only a few prefixes of a name have to be looked up. */
   readonly prefixLengths: Set<number>
 }
@@ -48,7 +55,7 @@ export class AclIndex {
   readonly #types = new Map<AclResourceType, TypeAcls>()
 
   constructor(acls: Iterable<Acl>) {
-    for (const acl of acls) this.#add({ ...acl, host: canonicalHost(acl.host) })
+    for (const acl of acls) this.#add({ ...acl, host: canonicalHost(acl.host), subnet: subnetBits(acl.host) })
   }
 
   /** Decides whether `requester` may perform `operation` on the resource. */
@@ -88,15 +95,15 @@ export class AclIndex {
     return false
   }
 
-  #add(acl: Acl): void {
+  #add(acl: IndexedAcl): void {
     let acls = this.#types.get(acl.resourceType)
     if (acls === undefined)
       this.#types.set(acl.resourceType, (acls = { literal: new Map(), prefixed: new Map(), prefixLengths: new Set() }))
     const patterns = acls[acl.patternType]
     if (acl.patternType === 'prefixed') acls.prefixLengths.add(acl.resourceName.length)
     let pattern = patterns.get(acl.resourceName)
-    if (pattern === undefined) patterns.set(acl.resourceName, (pattern = new Map<string, Acl[]>()))
-    addTo(pattern, acl.principal, acl)
+    if (pattern === undefined) patterns.set(acl.resourceName, (pattern = new Map<string, IndexedAcl[]>()))
+    for (const principal of spellingsOf(acl.principal)) addTo(pattern, principal, acl)
   }
 }
 
@@ -121,8 +128,12 @@ function matchingPrefixes({ prefixed, prefixLengths }: TypeAcls, name: string): 
 
 /** The ACLs of a pattern for this principal and host. */
 function aclsFor(pattern: PatternAcls, { principal, host }: Requester): Acl[] {
+  let bits: Bits | undefined
   return [...(pattern.get(principal) ?? []), ...(pattern.get(anyUser) ?? [])].filter(
-    (acl) => acl.host === anyName || acl.host === host,
+    (acl) =>
+      acl.host === anyName ||
+      acl.host === host ||
+      (acl.subnet !== undefined && (bits ??= addressBits(host) ?? '').startsWith(acl.subnet)),
   )
 }
 

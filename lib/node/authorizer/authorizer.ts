@@ -1,6 +1,7 @@
 /** Authorizes operations by checking super users first, then ACLs, then the default for resources without ACLs. */
 import type { Acl, AclOperation, AclResourceType } from '../../common/acls.ts'
 import { AclIndex, type Requester, type Resource } from './acl-index.ts'
+import { spellingsOf } from './principal-spellings.ts'
 
 /** Decides whether a client is allowed to perform an operation. */
 export interface Authorizer {
@@ -30,7 +31,7 @@ export class StandardAuthorizer implements Authorizer {
 
   /** `acls` must return a new map after every change, because the index is rebuilt only then. */
   constructor({ superUsers, allowsWithoutAcls }: AuthorizerSettings, acls: () => ReadonlyMap<string, Acl>) {
-    this.#superUsers = new Set(superUsers)
+    this.#superUsers = new Set(superUsers.flatMap(spellingsOf))
     this.#allowsWithoutAcls = allowsWithoutAcls
     this.#acls = acls
   }

@@ -3,7 +3,7 @@ import type { SaslOptions } from '../../client/api/client-options.ts'
 import { clientDeps, type SecurityOptions } from '../../client/api/open-cluster.ts'
 import type { ClientDeps } from '../../client/deps.ts'
 import { messageOf } from '../../common/errors.ts'
-import { clientJaasOptions } from '../../config/jaas.ts'
+import { jaasOptions } from '../../config/jaas.ts'
 import { securityProtocols } from '../../config/listener-configs.ts'
 import { type ClientProperties, readClientProperties, type Values } from './client-properties.ts'
 import { usageFailure } from './failure.ts'
@@ -44,7 +44,7 @@ function saslOptions(value: Values): SaslOptions {
       `sasl.mechanism=${mechanism} is not supported.`,
       'Use SCRAM-SHA-512, SCRAM-SHA-256, PLAIN or OAUTHBEARER.',
     )
-  const options = clientJaasOptions(value('sasl.jaas.config') ?? '')
+  const options = jaasOptions(value('sasl.jaas.config') ?? '')
   const [username, password] = ['username', 'password'].map((key) => options.get(key) ?? value(`sasl.${key}`))
   if (username === undefined || password === undefined)
     throw usageFailure(

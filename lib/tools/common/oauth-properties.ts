@@ -1,7 +1,7 @@
 /** Converts the OAUTHBEARER settings of Java's client, librdkafka and Strimzi. */
 import { fileURLToPath } from 'node:url'
 import type { SaslOptions } from '../../client/api/client-options.ts'
-import { clientJaasOptions } from '../../config/jaas.ts'
+import { jaasOptions } from '../../config/jaas.ts'
 import { type ClientProperties, readClientFile, underPrefix, type Values } from './client-properties.ts'
 import { usageFailure } from './failure.ts'
 import { senderWith } from './https-sender.ts'
@@ -11,7 +11,7 @@ type OauthOptions = Extract<SaslOptions, { mechanism: 'OAUTHBEARER' }>
 
 /** Returns the SASL settings, without requesting a token. Throws Failure. */
 export function oauthOptions(value: Values): OauthOptions {
-  const jaas = Object.fromEntries(clientJaasOptions(value('sasl.jaas.config') ?? ''))
+  const jaas = Object.fromEntries(jaasOptions(value('sasl.jaas.config') ?? ''))
   const own: Values = (key) => value(`sasl.oauthbearer.${key}`)
   const listed = Array.from(
     (own('extensions') ?? '').matchAll(/(\w+)=([^,]*)/g),

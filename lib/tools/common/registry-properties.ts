@@ -1,7 +1,7 @@
 /** Converts the client properties of Confluent's serializers to a connection to a separate schema registry. */
 import { type HttpSend, urlTransport } from '../../client/schemas/transport.ts'
 import type { Millis } from '../../common/ids.ts'
-import { clientJaasOptions } from '../../config/jaas.ts'
+import { jaasOptions } from '../../config/jaas.ts'
 import { type ClientProperties, underPrefix } from './client-properties.ts'
 import { usageFailure } from './failure.ts'
 import { senderWith } from './https-sender.ts'
@@ -45,7 +45,7 @@ function authentication(all: ClientProperties, send: HttpSend): () => Promise<Re
 
 function userInfo(all: ClientProperties): string | undefined {
   if (all['basic.auth.credentials.source']?.toUpperCase() !== 'SASL_INHERIT') return all['basic.auth.user.info']
-  const jaas = clientJaasOptions(all['sasl.jaas.config'] ?? '')
+  const jaas = jaasOptions(all['sasl.jaas.config'] ?? '')
   return ['username', 'password'].map((key) => jaas.get(key) ?? all[`sasl.${key}`]).join(':')
 }
 

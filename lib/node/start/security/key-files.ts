@@ -7,6 +7,7 @@ import type { Clock, Logger } from '../../../common/deps.ts'
 import { normalizePem, orderChain } from '../../../common/pem.ts'
 import type { ListenerConfig } from '../../../config/listener-configs.ts'
 import { StartError } from '../types.ts'
+import { opensslCipherName } from './cipher-names.ts'
 
 /** The minimum interval between two checks of the files. They are checked only when connections arrive. */
 const checkMs: Millis = 1000
@@ -113,7 +114,7 @@ function trusted(config: ListenerConfig): SecureContextOptions {
 
 function protocolOptions(config: ListenerConfig): SecureContextOptions {
   const versions = config['ssl.enabled.protocols']
-  const ciphers = config['ssl.cipher.suites'].join(':')
+  const ciphers = config['ssl.cipher.suites'].map(opensslCipherName).join(':')
   return {
     minVersion: versions.includes('TLSv1.2') ? 'TLSv1.2' : 'TLSv1.3',
     maxVersion: versions.includes('TLSv1.3') ? 'TLSv1.3' : 'TLSv1.2',

@@ -10,6 +10,7 @@ import { withCluster } from '../shared/with-cluster.ts'
 import { exit, Failure, similarName } from '../../common/failure.ts'
 import { print, printJson, say } from '../shared/output.ts'
 import { byUser, describeAcl, parseAcls, principalOf } from './syntax.ts'
+import { whyIneffective } from './ineffective.ts'
 
 async function parseAclArguments(words: readonly string[]): Promise<readonly Omit<Acl, 'permission'>[]> {
   if (words[1] !== 'to' || words[2] !== 'run') return parseAcls(words)
@@ -32,6 +33,7 @@ export async function aclCreate(
       await createAcls(cluster, acls, timeoutMs)
       show(acls, flags, 'Created: ')
     }
+    warnOfIneffective(acls)
     await warnOfUnknownUser(cluster, /^User:([^*=]+)$/.exec(acls[0]?.principal ?? '')?.[1], timeoutMs)
   })
 }
@@ -52,6 +54,13 @@ export async function warnOfUnknownUser(
   say(`There is no user "${user}" with a password yet. ${advice}`)
 }
 
+function warnOfIneffective(acls: readonly Acl[]): void {
+  for (const acl of acls) {
+    const reason = whyIneffective(acl)
+    if (reason !== undefined) say(`samsa: warning: "${describeAcl(acl)}" can never match: ${reason}.`)
+  }
+}
+
 /** Lists ACLs in the syntax that would create them. */
 export async function aclList(user: string | undefined, flags: ClientFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
@@ -60,6 +69,7 @@ export async function aclList(user: string | undefined, flags: ClientFlags): Pro
     if (acls.length === 0 && flags.json !== true)
       say(user === undefined ? 'There are no ACLs.' : `There are no ACLs for "${user}".`)
     else show([...acls].sort(byUser), flags, '')
+    warnOfIneffective(acls)
   })
 }
 
