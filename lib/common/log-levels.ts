@@ -6,7 +6,7 @@ const logLevels = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent']
 /** A log level. */
 export type LogLevel = (typeof logLevels)[number]
 
-/** The loggers of a node. `audit` has the level of `root` unless its own level is set. */
+/** The loggers of a node. The level of `root` never turns off the audit log. */
 export const loggerNames = ['root', 'audit'] as const
 
 /** The name of a logger. */
@@ -27,10 +27,11 @@ export class LogLevels {
   }
 
   of(name: LoggerName): LogLevel {
-    return (name === 'audit' ? this.#audit : undefined) ?? this.#root
+    if (name === 'root') return this.#root
+    return this.#audit ?? (this.isEnabled('root', 'info') ? this.#root : 'info')
   }
 
-  /** Sets the level of a logger. Undefined makes it follow `root` again. */
+  /** Sets the level of a logger. Undefined restores the default of `audit`. */
   set(name: LoggerName, level: LogLevel | undefined): void {
     if (name === 'audit') this.#audit = level
     else this.#root = level ?? this.#root

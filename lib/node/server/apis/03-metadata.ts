@@ -60,7 +60,7 @@ export function metadataApi(services: Services): ApiHandler {
       const { missing, denied } = findMissingTopics(services, request, context)
       // Newer versions do not wait for the topic to be created. If creation fails, the client's retry triggers it
       // again.
-      const creation = missing.length === 0 ? undefined : creations.create(missing)
+      const creation = missing.length === 0 ? undefined : creations.create(missing, context)
       const waits = creation !== undefined && context.apiVersion <= lastVersionOfKafkajs
       const creationErrors = waits ? await creation : undefined
       if (waits) await turns.next(metadata.name)

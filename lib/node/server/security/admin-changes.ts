@@ -2,7 +2,14 @@
  * Describes the changes made by administrative requests, for the audit log. Only the fields listed here are logged,
  * because config values and passwords may be secret.
  */
-import { nameOfCode, operationCodes, permissionCodes, resourceTypeCodes } from '../../../common/acls.ts'
+import {
+  nameOfCode,
+  operationCodes,
+  permissionCodes,
+  resourceTypeCodes,
+  anyName,
+  patternTypeCodes,
+} from '../../../common/acls.ts'
 import type { ApiSchema, RequestOf, ResponseInput } from '../../../protocol/schema.ts'
 import { offsetCommit } from '../../../protocol/schemas/08-offset-commit.ts'
 import { createTopics } from '../../../protocol/schemas/19-create-topics.ts'
@@ -39,26 +46,37 @@ import { describeNode } from '../../../protocol/schemas/10050-describe-node.ts'
 import { electionTypes } from '../apis/43-elect-leaders.ts'
 import { resourceTypeCode } from '../apis/shared/config-resources.ts'
 
+/** The change of one resource, with its part of the response. A plain string has the outcome of the whole request. */
+export type Change = string | { readonly what: string; readonly result: unknown }
+
 /** Describes the changes that a request made, if any. `response` is undefined if the whole request failed. */
-type Describe = (request: unknown, response: unknown) => readonly string[]
+type Describe = (request: unknown, response: unknown) => readonly Change[]
 
 /** The describe function of each audited API, keyed by API key. */
 export const adminChanges: ReadonlyMap<number, Describe> = new Map([
-  auditEntry(createTopics, ({ topics, validateOnly }) => (validateOnly ? [] : topics.map(({ name }) => name))),
+  auditEntry(createTopics, ({ topics, validateOnly }, response) =>
+    validateOnly ? [] : byName(topics, response?.topics),
+  ),
   // The response contains the names of topics that were deleted by id.
   auditEntry(deleteTopics, ({ topicNames, topics }, response) =>
     response === undefined
       ? [...topicNames, ...topics.map(({ name, topicId }) => name ?? topicId)]
-      : response.responses.map(({ name, topicId }) => name ?? topicId ?? ''),
+      : response.responses.map((result) => ({ what: result.name ?? result.topicId ?? '', result })),
   ),
-  auditEntry(createPartitions, ({ topics, validateOnly }) =>
-    validateOnly ? [] : topics.map(({ name, count }) => `${name} to ${count}`),
+  auditEntry(createPartitions, ({ topics, validateOnly }, response) =>
+    validateOnly ? [] : byName(topics, response?.results, ({ name, count }) => `${name} to ${count}`),
   ),
-  auditEntry(deleteRecords, ({ topics }) => topics.map(({ name }) => name)),
-  auditEntry(alterPartitionReassignments, ({ topics }) => topics.map(({ name }) => name)),
-  auditEntry(electLeaders, ({ electionType, topicPartitions }) => {
-    const targets = topicPartitions?.map(({ topic, partitions }) => `${topic}/${partitions.join(',')}`)
-    return (targets ?? ['all partitions']).map((target) => `${electionTypes[electionType] ?? electionType} ${target}`)
+  auditEntry(deleteRecords, ({ topics }, response) => byName(topics, response?.topics)),
+  auditEntry(alterPartitionReassignments, ({ topics }, response) => byName(topics, response?.responses)),
+  auditEntry(electLeaders, ({ electionType, topicPartitions }, response) => {
+    const type = electionTypes[electionType] ?? electionType
+    if (topicPartitions === null) return [`${type} all partitions`]
+    return paired(
+      topicPartitions,
+      response?.replicaElectionResults,
+      ({ topic }: { readonly topic: string }) => topic,
+      ({ topic, partitions }) => `${type} ${topic}/${partitions.join(',')}`,
+    )
   }),
   auditEntry(writeTxnMarkers, ({ markers }) =>
     markers.map(
@@ -67,32 +85,49 @@ export const adminChanges: ReadonlyMap<number, Describe> = new Map([
   ),
   auditEntry(alterConfigs, configNames),
   auditEntry(incrementalAlterConfigs, configNames),
-  auditEntry(createAcls, ({ creations }) => creations.map(aclText)),
-  auditEntry(deleteAcls, ({ filters }) =>
-    filters.map(({ resourceTypeFilter, resourceNameFilter, principalFilter, ...entry }) =>
-      aclText({
-        ...entry,
-        resourceType: resourceTypeFilter,
-        resourceName: resourceNameFilter ?? 'any',
-        principal: principalFilter ?? 'anyone',
-      }),
-    ),
+  auditEntry(createAcls, ({ creations }, response) =>
+    creations.map((acl, index) => ({
+      what: aclText({ ...acl, patternType: acl.resourcePatternType }),
+      result: response?.results[index],
+    })),
   ),
-  auditEntry(alterUserScramCredentials, ({ deletions, upsertions }) => [
-    ...deletions.map(({ name }) => `delete ${name}`),
-    ...upsertions.map(({ name }) => `set ${name}`),
-  ]),
-  auditEntry(alterClientQuotas, ({ entries, validateOnly }) =>
+  // The response has the removed ACLs. A filter is logged only if it has failed, because its effect may be unknown.
+  auditEntry(deleteAcls, ({ filters }, response) =>
+    filters.flatMap((filter, index): readonly Change[] => {
+      const result = response?.filterResults[index]
+      if (result?.errorCode === 0) return result.matchingAcls.map((acl) => ({ what: aclText(acl), result: acl }))
+      const what = aclText({
+        ...filter,
+        resourceType: filter.resourceTypeFilter,
+        resourceName: filter.resourceNameFilter ?? 'any',
+        patternType: filter.patternTypeFilter,
+        principal: filter.principalFilter ?? 'anyone',
+        host: filter.hostFilter ?? anyName,
+      })
+      return [{ what, result }]
+    }),
+  ),
+  auditEntry(alterUserScramCredentials, ({ deletions, upsertions }, response) => {
+    const results = response?.results.map((result) => ({ ...result, name: result.user }))
+    return [
+      ...byName(deletions, results, ({ name }) => `delete ${name}`),
+      ...byName(upsertions, results, ({ name }) => `set ${name}`),
+    ]
+  }),
+  auditEntry(alterClientQuotas, ({ entries, validateOnly }, response) =>
     validateOnly
       ? []
-      : entries.map(({ entity, ops }) =>
+      : paired(entries, response?.entries, entityKey, ({ entity, ops }) =>
           [
             ...entity.map(({ entityType, entityName }) => `${entityType} ${entityName ?? '(default)'}`),
             ...ops.map(({ key, value, remove }) => `${key}=${remove ? '' : value}`),
           ].join(' '),
         ),
   ),
-  auditEntry(deleteGroups, ({ groupsNames }) => groupsNames),
+  auditEntry(
+    deleteGroups,
+    ({ groupsNames }, response) => response?.results.map((result) => ({ what: result.groupId, result })) ?? groupsNames,
+  ),
   auditEntry(offsetDelete, ({ groupId }) => [groupId]),
   auditEntry(alterShareGroupOffsets, ({ groupId }) => [groupId]),
   auditEntry(deleteShareGroupOffsets, ({ groupId }) => [groupId]),
@@ -130,7 +165,7 @@ export const adminChanges: ReadonlyMap<number, Describe> = new Map([
 
 function auditEntry<A extends ApiSchema>(
   schema: A,
-  describe: (request: RequestOf<A>, response: ResponseInput<A> | undefined) => readonly string[],
+  describe: (request: RequestOf<A>, response: ResponseInput<A> | undefined) => readonly Change[],
 ): [number, Describe] {
   return [
     schema.key,
@@ -138,12 +173,51 @@ function auditEntry<A extends ApiSchema>(
   ]
 }
 
-function configNames({
-  resources,
-  validateOnly,
-}: RequestOf<typeof alterConfigs> | RequestOf<typeof incrementalAlterConfigs>): readonly string[] {
+/** Pairs each distinct item of a request with the result that has the same key. */
+function paired<Keyed, Item extends Keyed>(
+  items: readonly Item[],
+  results: readonly NoInfer<Keyed>[] | undefined,
+  keyOf: (item: Keyed) => string,
+  describe: (item: Item) => string,
+): readonly Change[] {
+  const byKey = new Map(results?.map((result) => [keyOf(result), result]))
+  const changes = new Map(items.map((item) => [describe(item), byKey.get(keyOf(item))]))
+  return Array.from(changes, ([what, result]) => ({ what, result }))
+}
+
+interface Named {
+  readonly name: string
+}
+
+function byName<Item extends Named>(
+  items: readonly Item[],
+  results: readonly Named[] | undefined,
+  describe = ({ name }: Item): string => name,
+): readonly Change[] {
+  return paired(items, results, ({ name }: Named) => name, describe)
+}
+
+function entityKey({
+  entity,
+}: {
+  readonly entity: readonly { readonly entityType: string; readonly entityName?: string | null }[]
+}): string {
+  return entity
+    .map(({ entityType, entityName }) => JSON.stringify([entityType, entityName]))
+    .sort()
+    .join()
+}
+
+function configNames(
+  { resources, validateOnly }: RequestOf<typeof alterConfigs>,
+  response: ResponseInput<typeof alterConfigs> | undefined,
+): readonly Change[] {
   if (validateOnly) return []
-  return resources.map(
+  return paired(
+    resources,
+    response?.responses,
+    (resource: { readonly resourceType: number; readonly resourceName: string }) =>
+      `${resource.resourceType} ${resource.resourceName}`,
     ({ resourceType, resourceName, configs }) =>
       `${nameOfCode(resourceTypeCode, resourceType) ?? resourceType} ${resourceName}: ${configs.map(({ name }) => name).join(' ')}`,
   )
@@ -155,9 +229,12 @@ function aclText(acl: {
   readonly operation: number
   readonly resourceType: number
   readonly resourceName: string
+  readonly patternType?: number | undefined
+  readonly host: string
 }): string {
   const permission = nameOfCode(permissionCodes, acl.permissionType) ?? 'any'
   const operation = nameOfCode(operationCodes, acl.operation) ?? 'any'
   const type = nameOfCode(resourceTypeCodes, acl.resourceType) ?? 'any'
-  return `${permission} ${acl.principal} ${operation} ${type} ${acl.resourceName}`
+  const scope = `${acl.patternType === patternTypeCodes.prefixed ? '*' : ''}${acl.host === anyName ? '' : ` from ${acl.host}`}`
+  return `${permission} ${acl.principal} ${operation} ${type} ${acl.resourceName}${scope}`
 }

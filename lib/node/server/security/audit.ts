@@ -9,16 +9,20 @@ import { ApiError, type ErrorName, errorName } from '../../../common/errors.ts'
 import { LogLimit } from '../../../common/log-limit.ts'
 import type { Clock, Logger } from '../../../common/deps.ts'
 import { offsetCommit } from '../../../protocol/schemas/08-offset-commit.ts'
-import { adminChanges } from './admin-changes.ts'
+import { adminChanges, type Change } from './admin-changes.ts'
 import type { GroupActivity } from '../monitoring/group-activity.ts'
-import type { ApiHandler, RequestContext } from '../handler.ts'
-import { observe } from '../monitoring/observe.ts'
+import type { ApiHandler, RequestContext, Services } from '../handler.ts'
+import { observe, logObserverError } from '../monitoring/observe.ts'
+import { forEachStep } from '../../../common/steps.ts'
 
 /** Maximum number of lines per minute for the same principal and resource. */
 const maxSimilar = 5
 /** Limits the denials that are tracked for a request with thousands of topics. */
 const maxDenials = 100
+/** Limits a denied name, and the message of a line. */
 const maxTextLength = 500
+/** A request with more changes is logged in slices, so that it does not stall the node. */
+const changesAtOnce = 100
 
 interface Denial {
   readonly operation: AclOperation
@@ -36,6 +40,7 @@ const errorOf: Readonly<Partial<Record<AclResourceType, ErrorName>>> = {
 /** Writes the audit log of a node. */
 export class Audit {
   readonly #logger: Logger
+  readonly #turns: Services['turns']
   readonly #clock: Clock
   readonly #groupActivity: GroupActivity
   readonly #similar = new LogLimit(maxSimilar)
@@ -45,7 +50,8 @@ export class Audit {
    */
   readonly #denials = new WeakMap<Requester, Denial[]>()
 
-  constructor(logger: Logger, clock: Clock, groupActivity: GroupActivity) {
+  constructor(logger: Logger, clock: Clock, groupActivity: GroupActivity, turns: Services['turns']) {
+    this.#turns = turns
     this.#groupActivity = groupActivity
     this.#logger = logger.child({ name: 'audit' })
     this.#clock = clock
@@ -72,7 +78,10 @@ export class Audit {
       if (changes.length === 0 && denials === undefined) return
       const errors = failure === undefined ? errorsIn(response) : [failure]
       if (denials !== undefined) this.#logDenials(api, context, denials, errors)
-      if (changes.length > 0) this.#logChange(api, context, changes, errors)
+      const log = (change: Change): void => this.#logChange(api, context, change, errors)
+      if (changes.length <= changesAtOnce) return changes.forEach(log)
+      const logging = async (): Promise<void> => this.#turns.complete(api.schema.name, forEachStep(changes, log))
+      logging().catch((error: unknown) => logObserverError(this.#logger, error))
     }
     return {
       ...api,
@@ -105,20 +114,23 @@ export class Audit {
     }
   }
 
-  #logChange(api: ApiHandler, context: RequestContext, changes: readonly string[], errors: readonly ErrorName[]) {
+  #logChange(api: ApiHandler, context: RequestContext, change: Change, ofRequest: readonly ErrorName[]) {
+    const { what, result } = typeof change === 'string' ? { what: change, result: undefined } : change
+    const errors = result === undefined ? ofRequest : errorsIn(result)
     if (errors.length > 0 && errors.every((error) => error.endsWith('_AUTHORIZATION_FAILED'))) return
     const failures = errors.filter((error) => error !== 'NONE')
-    const what = changes.join(', ').slice(0, maxTextLength)
+    const summary = what.slice(0, maxTextLength)
     const all = {
       ...requesterFields(api, context),
       result: 'allowed',
-      what,
+      // A rejected request may contain anything.
+      what: errors.includes('NONE') ? what : summary,
       ...(failures.length > 0 ? { errors: failures } : {}),
     }
     // Manually assigned consumers commit constantly, so their lines are rate-limited.
-    const fields = api.schema === offsetCommit ? this.#limited(all, `${context.principal} ${what}`) : all
+    const fields = api.schema === offsetCommit ? this.#limited(all, `${context.principal} ${summary}`) : all
     // Each change gets a distinct message, so that the node's limit on repeated log messages does not drop any.
-    if (fields !== undefined) this.#logger.info(fields, `${api.schema.name}: ${what}`)
+    if (fields !== undefined) this.#logger.info(fields, `${api.schema.name}: ${summary}`)
   }
 
   #limited(fields: object, kind: string): object | undefined {

@@ -130,6 +130,7 @@ function show(topic: string, history: TopicHistory, since: number, context: Text
   for (const line of eventLines(events, partitions.length !== 1)) print(line)
   if (events.length === 0) say(since < 0 ? 'The metadata log has no events for this topic.' : 'No events since then.')
   if (partitions.length > 0) printAdvice(`\n${diagnosisText(history, context, isCurrent)}`)
+  else print(`\nTo see who deleted it, search the logs of all brokers for "DeleteTopics: ${topic}".`)
 }
 
 interface EventLine {

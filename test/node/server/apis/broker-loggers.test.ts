@@ -66,8 +66,10 @@ t.test('BROKER_LOGGER changes the levels of existing loggers', async (t) => {
       ['error', 'info'],
     ],
   )
+  await alter({ audit: 'WARN' })
+  t.strictSame(written(), ['error', 'warn'])
   t.equal(await alter({ audit: null }), 'NONE')
-  t.strictSame(written(), ['error', 'error'])
+  t.strictSame(written(), ['error', 'info'])
 })
 
 t.test('an invalid or validated change of BROKER_LOGGER changes nothing', async (t) => {
@@ -93,7 +95,7 @@ t.test('samsa.log.level is a dynamic config, and other config changes keep the l
   t.strictSame(written(), ['debug', 'debug'])
   await alter({ root: 'WARN' })
   await alter({ 'log.retention.ms': '1000' }, cluster)
-  t.strictSame(written(), ['warn', 'warn'])
+  t.strictSame(written(), ['warn', 'info'])
   await alter({ 'samsa.log.level': null }, cluster)
   t.strictSame(written(), ['info', 'info'])
 })

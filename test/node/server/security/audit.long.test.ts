@@ -16,6 +16,7 @@ import { startNodeProcess } from '../../../support/node-process.ts'
 import { createTopic } from '../../../support/topics.ts'
 import { until } from '../../../support/waiting.ts'
 import { Wire } from '../../../support/wire.ts'
+import { commandsWith } from '../../../support/commands.ts'
 
 t.test('the audit log records denied requests and changes, but no secrets', async (t) => {
   let node = await startNodeProcess({
@@ -58,11 +59,12 @@ t.test('the audit log records denied requests and changes, but no secrets', asyn
     t.equal(responses[0]?.errorCode, errorCode('TOPIC_AUTHORIZATION_FAILED'))
   }
   await admin.request(deleteTopics, 6, { topics: [{ name: null, topicId }], timeoutMs: 10_000 })
-  await until('the last change is logged', () => lines().at(-1)?.result === 'allowed' && lines().length >= 10)
+  await until('the last change is logged', () => lines().at(-1)?.result === 'allowed' && lines().length >= 11)
   t.strictSame(
     lines().map(({ result, api, what }) => `${result} ${api} ${what}`),
     [
-      'allowed CreateAcls allow User:ANONYMOUS all topic *, allow User:ANONYMOUS all cluster kafka-cluster',
+      'allowed CreateAcls allow User:ANONYMOUS all topic * from 127.0.0.1',
+      'allowed CreateAcls allow User:ANONYMOUS all cluster kafka-cluster from 127.0.0.1',
       'allowed CreateTopics orders',
       'allowed IncrementalAlterConfigs topic orders: retention.ms',
       'allowed AlterUserScramCredentials set app',
@@ -71,8 +73,41 @@ t.test('the audit log records denied requests and changes, but no secrets', asyn
     ],
     'filtered lists are not denials, similar denials are not repeated, and a topic deleted by id is logged by name',
   )
-  assertMatch(t, lines()[4], { principal: 'User:ANONYMOUS', remote: /^127\.0\.0\.2:/ })
+  assertMatch(t, lines()[5], { principal: 'User:ANONYMOUS', remote: /^127\.0\.0\.2:/ })
   assertExcludes(t, node.child.stdout(), /31415926|c2FsdC|eHh4eHh4|salt of/)
+
+  const { output } = commandsWith(() => ({ env: { SAMSA_BOOTSTRAP: node.address } }))
+  const earlier = lines().length
+  await output('config set cluster samsa.log.level=error')
+  await output('acl deny everyone to delete kept* from 127.0.0.0/8')
+  await admin.request(metadata, 6, { topics: [{ name: 'automatic' }], allowAutoTopicCreation: true })
+  const missing = Array.from({ length: 150 }, (_, index) => `missing-${index}`)
+  await createTopic(admin, 'kept', 1)
+  await output('acl deny everyone to delete cluster')
+  await admin.request(deleteTopics, 5, { topicNames: ['kept', 'automatic', ...missing], timeoutMs: 60_000 })
+  await output('acl remove everyone')
+  const expected = [
+    'allowed IncrementalAlterConfigs broker : samsa.log.level',
+    ...['CreateAcls', 'DeleteAcls'].flatMap((api) => [
+      `allowed ${api} deny User:* delete topic kept* from 127.0.0.0/8`,
+      `allowed ${api} deny User:* delete cluster kafka-cluster`,
+    ]),
+    'allowed Metadata create automatic',
+    'allowed CreateTopics kept',
+    'denied DeleteTopics delete topic kept',
+    'allowed DeleteTopics automatic',
+    ...missing.map((name) => `allowed DeleteTopics ${name} UNKNOWN_TOPIC_OR_PARTITION`),
+  ]
+  await until('all events', () => lines().length >= earlier + expected.length)
+  t.strictSame(
+    lines()
+      .slice(earlier)
+      .map(({ result, api, what, errors = [] }) => [result, api, what, ...errors].join(' '))
+      .sort(),
+    expected.sort(),
+    'each resource has its own event and outcome, whatever the log level',
+  )
+  await output('config unset cluster samsa.log.level')
 
   const place = { id: 1, host: '127.0.0.1', port: node.port }
   t.strictSame(await nodesIgnoringAcls([place], 5000), [])

@@ -14,7 +14,7 @@ import {
   initialSettings,
 } from '../../../../config/internal-topics.ts'
 import type { TopicToCreate } from '../../../controller/requests.ts'
-import type { Services } from '../../handler.ts'
+import type { Services, RequestContext } from '../../handler.ts'
 import { topicDefaults } from './configs.ts'
 import { controllerTimeoutMs } from './controller-timeout.ts'
 
@@ -41,9 +41,9 @@ export class AutoCreation {
 
   /**
    * Creates topics with the default partition count and replication factor, or with the settings for internal topics.
-   * Resolves with the errors by topic, and never rejects.
+   * Resolves with the errors by topic, and never rejects. The audit log names `requester` as the creator.
    */
-  async create(names: readonly string[]): Promise<ReadonlyMap<string, ErrorName>> {
+  async create(names: readonly string[], requester?: RequestContext): Promise<ReadonlyMap<string, ErrorName>> {
     const fresh = names.filter((name) => !this.#pending.has(name))
     if (fresh.length > 0) {
       const request = this.#createIfEnoughBrokers(fresh)
@@ -56,7 +56,10 @@ export class AutoCreation {
           (): ErrorName => 'UNKNOWN_SERVER_ERROR',
         )
         this.#pending.set(name, creation)
-        void creation.then(() => this.#pending.delete(name))
+        void creation.then((error) => {
+          this.#pending.delete(name)
+          if (error === undefined && requester !== undefined) this.#audit(name, requester)
+        })
       }
     }
     const errors = new Map<string, ErrorName>()
@@ -67,6 +70,11 @@ export class AutoCreation {
       }),
     )
     return errors
+  }
+
+  #audit(what: string, { principal, remote, clientId }: RequestContext): void {
+    const fields = { principal, remote, clientId, api: 'Metadata', result: 'allowed', what: `create ${what}` }
+    this.#services.logger.child({ name: 'audit' }).info(fields, `Metadata: ${fields.what}`)
   }
 
   async #createIfEnoughBrokers(names: readonly string[]): Promise<ReadonlyMap<string, ErrorName>> {
