@@ -13,6 +13,7 @@ import type { ConsoleCluster, Site } from '../../../web/http/types.ts'
 import { readProfiles, requireProfile } from '../profile/profiles-file.ts'
 import { profileTarget, type Target } from '../target/resolve.ts'
 import { sharedCredentials } from './shared-credentials.ts'
+import { isLoopback } from '../../../config/listeners.ts'
 
 /** Serves until SIGINT or SIGTERM. */
 export async function http(flags: HttpFlags): Promise<void> {
@@ -56,6 +57,12 @@ export async function http(flags: HttpFlags): Promise<void> {
     const names = clusters.map(({ name, readOnly }) => (readOnly ? `${name} (read-only)` : name))
     say(`Serving ${names.join(', ')} until Ctrl-C.`)
   }
+  if (
+    flags.login !== true &&
+    !isLoopback({ host }) &&
+    (flags.profile ?? flags.commandConfig ?? further[0]) !== undefined
+  )
+    say(`samsa: warning: every client that can reach ${url} acts with your credentials. Add --login to prevent that.`)
   await interruption()
   listener.stop()
 }

@@ -6,6 +6,7 @@ import { logPath, olderLogPath } from '../../local-cluster/cluster-files.ts'
 import { requireNode, requireState, readState } from '../../local-cluster/cluster-state.ts'
 import { type LogLine, prettyLine, parseLine } from './log-lines.ts'
 import type { DirFlags } from '../shared/base-command.ts'
+import { forStream } from '../shared/output.ts'
 
 /** Prints the last lines, and with `--follow` any new ones. `--json` prints the raw JSON lines. */
 export async function logs(nodeId: number | undefined, flags: LogsFlags): Promise<void> {
@@ -42,7 +43,7 @@ function byTime(a: TailLine, b: TailLine): number {
 function show(lines: readonly TailLine[], flags: DirFlags): void {
   if (lines.length === 0) return
   process.stdout.write(
-    `${lines.map((line) => (flags.json === true ? line.text : prettyLine(line, line.nodeId))).join('\n')}\n`,
+    `${lines.map((line) => (flags.json === true ? line.text : forStream(prettyLine(line, line.nodeId), process.stdout))).join('\n')}\n`,
   )
 }
 

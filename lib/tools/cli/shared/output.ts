@@ -5,6 +5,7 @@ import { type Failure, failureText } from '../../common/failure.ts'
 import { withAdvisedCluster } from './advised-commands.ts'
 import { wrapProse } from './prose.ts'
 import { recordFailure, writeJson } from './json-result.ts'
+import { visible } from '../../common/visible-text.ts'
 
 /** Styles that the output uses. */
 export type Style = 'bold' | 'dim' | 'green' | 'yellow' | 'red'
@@ -15,9 +16,20 @@ export function styled(text: string, style: Style, stream: NodeJS.WriteStream = 
   return hasColours ? styleText(style, text) : text
 }
 
+/**
+ * Escapes the control characters with which a name from a client could operate a terminal. Tabs, line ends and the
+ * sequences of `styled` remain. A pipe gets the exact text, so that scripts can pass names on.
+ */
+export function forStream(text: string, { isTTY }: Pick<NodeJS.WriteStream, 'isTTY'>): string {
+  if (!isTTY) return text
+  return text.replace(/(?![\t\n]|\r\n)(\p{Cc})(\[(?:1|2|22|3[1239])m)?/gu, (whole, control: string, style?: string) =>
+    control === '\x1b' && style !== undefined ? whole : visible(whole),
+  )
+}
+
 /** Prints a line of data. Sentences are wrapped on a terminal. */
 export function print(text: string): void {
-  process.stdout.write(`${wrapProse(text, terminalWidth())}\n`)
+  process.stdout.write(`${wrapProse(forStream(text, process.stdout), terminalWidth())}\n`)
 }
 
 /** Like `print`, for a diagnosis that may suggest commands. */
@@ -32,7 +44,9 @@ export function printJson(value: unknown): void {
 
 /** Prints a message on stderr. */
 export function say(text: string): void {
-  process.stderr.write(`${wrapProse(withAdvisedCluster(text), terminalWidth(process.stderr))}\n`)
+  process.stderr.write(
+    `${wrapProse(forStream(withAdvisedCluster(text), process.stderr), terminalWidth(process.stderr))}\n`,
+  )
 }
 
 /** Prints a failure on stderr. */
@@ -93,7 +107,9 @@ export function cutOff(line: string, width: number): string {
 /** Redraws the screen with as many of the lines as fit. */
 export function redraw(lines: readonly string[]): void {
   const shown = lines.slice(0, Math.max(3, (process.stdout.rows || 24) - 1))
-  process.stdout.write(`\x1b[H${shown.map((line) => `\x1b[2K${cutOff(line, terminalWidth())}\n`).join('')}\x1b[J`)
+  process.stdout.write(
+    `\x1b[H${shown.map((line) => `\x1b[2K${cutOff(forStream(line, process.stdout), terminalWidth())}\n`).join('')}\x1b[J`,
+  )
 }
 
 /** Formats progress and throughput, such as `1,234 records, 5.6 MB, 617 records/s, 2.8 MB/s`. */
@@ -113,7 +129,7 @@ export class Progress {
     const now = performance.now()
     if (now - this.#shownAt < 100) return
     this.#shownAt = now
-    process.stderr.write(`\r\x1b[K${text()}`)
+    process.stderr.write(`\r\x1b[K${forStream(text(), process.stderr)}`)
   }
 
   /** Removes the line. */
