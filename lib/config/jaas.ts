@@ -2,28 +2,29 @@
 
 const escapes: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t' }
 
-/**
- * A comment, a quoted string, a word, or `=`. As in Kafka, one slash starts a comment too. Unlike in Kafka, a value
- * without quotes may contain any character, because existing passwords do.
- */
-const token =
-  /\/\*.*?(?:\*\/|$)|(?<value>(?=[^\s"';])(?<==\s*)(?:(?!\/\*.*?\*\/)[^\s;"])+)|\/[^\n]*|(?<quote>["'])(?<quoted>(?:\\.|(?!\k<quote>)[^\\])*)\k<quote>|(?<word>(?:(?!\/[*/])[^\s=";])+)|(?<sign>[=;])/gs
+const blockComment = String.raw`/\*(?:(?!\*/).)*\*/`
+const blanks = String.raw`(?:\s|${blockComment})*`
+const quoted = String.raw`"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'`
+const word = String.raw`(?:(?!/[*/])[^\s=";])+`
+/** Unlike in Kafka, a value without quotes may contain slashes and other symbols, because existing passwords do. */
+const bareValue = String.raw`(?:(?!${blockComment})[^\s;"])+`
+/** A comment, or a word with an optional value. As in Kafka, a single slash starts a comment too. */
+const element = new RegExp(
+  String.raw`${blockComment}|/\*.*|/[^\n]*|(${quoted}|${word})(?:${blanks}=${blanks}(${quoted}|${bareValue}))?`,
+  'gs',
+)
 
 /** Parses the `name="value"` options. Text in a comment or a quoted value is never mistaken for another option. */
 export function jaasOptions(text: string): ReadonlyMap<string, string> {
-  const unescape = (value: string): string => value.replace(/\\(.)/gs, (_, letter: string) => escapes[letter] ?? letter)
-  const tokens = [...text.matchAll(token)]
-    .map(({ groups: { value, quoted, word, sign } = {} }) => ({
-      sign,
-      content: quoted === undefined ? (value ?? word) : unescape(quoted),
-    }))
-    .filter(({ sign, content }) => (sign ?? content) !== undefined)
   return new Map(
-    tokens.flatMap(({ sign }, index) => {
-      const [name, value] = [tokens[index - 1]?.content, tokens[index + 1]?.content]
-      return sign === '=' && name !== undefined && value !== undefined ? [[name, value]] : []
-    }),
+    [...text.matchAll(element)].flatMap(([, name = '', value]) =>
+      value === undefined ? [] : [[unquote(name), unquote(value)]],
+    ),
   )
+}
+
+function unquote(text: string): string {
+  return /^(["'])(.*)\1$/s.exec(text)?.[2]?.replace(/\\(.)/gs, (_, letter: string) => escapes[letter] ?? letter) ?? text
 }
 
 /** Quotes the value of an option. */
