@@ -39,6 +39,7 @@ const suggested: Readonly<Record<string, { readonly test: string; readonly files
   'quorum recover': {
     test: 'integration/wrong-disk',
     files: [
+      'common/health/node-conditions.ts',
       'node/quorum/restore.ts',
       'node/start/disk/directory-check.ts',
       'node/start/disk/stay-out.ts',
