@@ -54,7 +54,12 @@ t.test('one step in correcting a resent request that has deleted 1,000 ACLs with
     patternType: 'literal',
   }))
   const [before, after] = [acls, []].map((list) => ({ security: { acls: new Map(list.entries()) } }))
-  const steps = counted.outcomeOfRetry({ kind: 'deleteAcls', filters }, { kind: 'answered' }, before, after)
+  const steps = counted.outcomeOfRetry(
+    { kind: 'deleteAcls', filters },
+    { kind: 'answered', response: { deleted: [] } },
+    before,
+    after,
+  )
   await assertCost(t, { items: acls.length, maxPerItem: 20 }, () => steps.next())
   t.strictSame(complete(steps).response, { deleted: acls.map((acl) => [acl]) })
 })

@@ -174,7 +174,7 @@ function* itemsDone(
       // Every ACL that matches is gone now. `after` cannot show that if the response came through a detour.
       const { deleted } = response as ControllerResponses['deleteAcls']
       const known = new Map(before.security.acls)
-      yield* forEachStep(deleted.flat(), (acl) => known.set(aclKey(acl), acl))
+      for (const matches of deleted) yield* forEachStep(matches, (acl) => known.set(aclKey(acl), acl))
       const gone = [...known.values()]
       return { deleted: yield* mapSteps(request.filters, (filter) => gone.filter((acl) => matchesFilter(filter, acl))) }
     }
