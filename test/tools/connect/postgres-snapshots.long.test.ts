@@ -3,59 +3,13 @@ import t, { type Test } from 'tap'
 import { encodeRequest } from '../../../lib/tools/connect/connectors/postgres/user-requests.ts'
 import { assertMatch, containing } from '../../support/assertions.ts'
 import { startPostgres } from './databases.ts'
-import { payload, SourceTask } from './source-tasks.ts'
+import { captureScene, filled } from './capture-scene.ts'
 
 const server = await startPostgres()
 t.teardown(() => server?.stop())
 const options = { skip: server === undefined && 'PostgreSQL is not installed' }
-let databases = 0
 
-const filled = (name: string, rows: number, key = 'primary key') =>
-  `create table ${name} (id int ${key}, n int); insert into ${name} select generate_series(1, ${rows}), 0;`
-
-/** Creates a database, and runs consecutive tasks that share their offsets. */
-async function scene(t: Test, schema: string, common = {}) {
-  const name = `shop${databases++}`
-  const owner = await server.connect()
-  await owner.run(`create database ${name}`).finally(() => owner.close())
-  const database = await server.connect(name)
-  await database.run(`${schema} create table marker (n serial primary key)`)
-  const tasks: SourceTask[] = []
-  const task = () => tasks.at(-1)!
-  t.teardown(() =>
-    task()
-      .stop()
-      .finally(() => database.close()),
-  )
-  const events = (table: string) =>
-    tasks
-      .flatMap(({ records }) => records)
-      .flatMap((record) => (record.topic === `shop.public.${table}` && payload(record)) || [])
-  return {
-    task,
-    events,
-    run: (sql: string) => database.run(sql),
-    ids: (table: string) =>
-      events(table)
-        .map(({ after }) => after.id)
-        .sort((a, b) => a - b),
-    async start(config = {}, limit = Infinity) {
-      tasks.push(new SourceTask(server).resume(task()))
-      await task().start({ 'database.dbname': name, 'slot.name': name, ...common, ...config }, limit)
-      if (limit < Infinity) await task().ended()
-    },
-    /** Waits until the snapshots are complete and all changes have been streamed. */
-    async settle() {
-      for (let round = 0; round < 2; round++) {
-        await task().snapshotsEnded()
-        const { length } = events('marker')
-        await database.run('insert into marker default values')
-        await task().until('the marker', () => events('marker').length > length)
-      }
-    },
-  }
-}
-
+const scene = (t: Test, schema: string, common = {}) => captureScene(server, t, schema, common)
 const upTo = (length: number) => Array.from({ length }, (_, index) => index + 1)
 
 t.test('changes stream during a repeated snapshot, which resumes and never overwrites them', options, async (t) => {

@@ -52,7 +52,8 @@ export class SourceTask {
     return this
   }
 
-  async start(config: Readonly<Record<string, string>>, limit = Infinity): Promise<void> {
+  /** The task reads nothing more until the result of `afterBatch` has resolved. */
+  async start(config: Readonly<Record<string, string>>, limit = Infinity, afterBatch = undefined): Promise<void> {
     const texts = taskTexts(this.#server, config)
     const source = await postgresChanges.open({
       name: 'test',
@@ -83,6 +84,7 @@ export class SourceTask {
         this.offset = position?.offset
         if (position !== undefined) await source.stored?.([position])
         if (this.records.length >= limit) return
+        await afterBatch?.(records)
       }
     })()
     this.#done.catch(() => undefined)

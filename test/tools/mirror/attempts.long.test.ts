@@ -19,7 +19,11 @@ type Side = keyof typeof sides
 
 class History {
   readonly trace: string[] = []
+  /** The sides on which a transaction was open during a command. */
+  readonly overlaps = new Set<string>()
   readonly #random: Seeded
+  /** A separate source, so that overlaps do not change the other steps of a seed. */
+  readonly #overlapRandom: Seeded
   readonly #topics: Record<Side, string>
   readonly #group: string
   #producer: Side = 'old'
@@ -31,6 +35,7 @@ class History {
 
   constructor(seed: number) {
     this.#random = seeded(seed)
+    this.#overlapRandom = seeded(seed + 2 ** 30)
     this.#topics = { old: `topic-${seed}`, new: `topic-${seed}` }
     this.#group = `readers-${seed}`
   }
@@ -47,6 +52,7 @@ class History {
       const name = this.#random.pick(steps[this.#producer])
       this.trace.push(name)
       await this[name]()
+      if (this.#overlapRandom.below(2) === 0) await this.#overlap()
     }
     await this.cutOver()
     await this.#write('new')
@@ -90,6 +96,19 @@ class History {
     ;[this.#written, this.#processed, this.#consumer, this.#wasSplit] = [[], [], 'old', false]
   }
 
+  /** Tries to leave the producer's side in the middle of a transaction, which would lose that transaction. */
+  async #overlap(): Promise<void> {
+    const side = this.#producer
+    const commands = { old: 'cutover --yes --quiet-period 0.01', new: 'reset --yes' }
+    await this.#write(side, this.#overlapRandom.pick(['commit', 'abort']), async () => {
+      const line = `mirror ${commands[side]} ${this.#route('old', 'new')} --timeout=60`
+      const { code, stdout, stderr } = await runCommand(line.split(' '))
+      this.trace.push(`$ ${line}\n${stdout}${stderr}exit ${code}`)
+      this.overlaps.add(side)
+      assert.notEqual(code, 0, 'a command has ignored an open transaction')
+    })
+  }
+
   async #forward(command: string, flags: string): Promise<void> {
     const attempt = () => followAdvice(this.#run, `mirror ${command} ${this.#route('old', 'new')} ${flags}`)
     const { code, stderr } = await attempt()
@@ -131,12 +150,20 @@ class History {
     else assert.deepEqual(values, this.#written)
   }
 
-  async #write(side: Side): Promise<void> {
-    const [value, kind] = [`v${this.trace.length}`, this.#random.pick(['plain', 'commit', 'abort'] as const)]
+  async #write(
+    side: Side,
+    kind = this.#random.pick(['plain', 'commit', 'abort']),
+    meanwhile = async () => undefined,
+  ): Promise<void> {
+    const value = `v${this.trace.length}`
     this.trace.push(`write ${value} to ${side}: ${kind}`)
     await sides[side].client.metadata([this.#topics[side]])
     if (kind === 'plain') await sides[side].send(this.#topics[side], value)
-    else await (await openTransaction(sides[side].client, this.#topics[side], value))[kind]()
+    else {
+      const transaction = await openTransaction(sides[side].client, this.#topics[side], value)
+      await meanwhile()
+      await transaction[kind]()
+    }
     if (kind !== 'abort') this.#written.push(value)
     await sides[side].settled(this.#topics[side])
   }
@@ -174,11 +201,15 @@ class History {
 t.test('success means equal logs, and the advice finishes every migration without a loss', async (t) => {
   // Each of the default seeds detects a rollback that is mistaken for a finished cutover.
   const seeds = Array.from({ length: rounds(3) }, (_, round) => chooseSeed(7) + round)
+  const overlaps = new Set<string>()
   await forEachLimited(seeds, 3, async (seed) => {
     const history = new History(seed)
     await history.play().then(
       () => t.pass(`seed ${seed}`),
       (error) => t.fail(repeatRoundCommand(seed), { reason: error.stack, trace: history.trace.join('\n') }),
     )
+    for (const side of history.overlaps) overlaps.add(side)
   })
+  if (seeds.length > 1)
+    t.strictSame([...overlaps].sort(), ['new', 'old'], 'commands overlapped transactions on both sides')
 })
