@@ -15,6 +15,7 @@ import type {
   Uuid,
 } from '../lib/common/ids.ts'
 import type { Later } from '../lib/io/later.ts'
+import type { LogFault, LogRepair, OffsetRange, ScrubProgress, VerifiedRange } from './corruption.ts'
 import type { DirectoryHistory } from './state/directory-history.ts'
 import type { LeaderEpochs } from './state/leader-epochs.ts'
 import type { ProducerStates } from './state/producer-states.ts'
@@ -100,10 +101,12 @@ export interface PartitionLog {
   /** Size of the batches between log start and end. */
   readonly sizeBytes: number
   /**
-   * Whether stored batches were lost or are corrupt. A damaged log rejects appends, and its end offset does not imply
-   * that it has all earlier batches. `resetTo` repairs the log.
+   * Whether stored batches were lost, or were found corrupt while the log's state was derived from them. A damaged log
+   * rejects appends until it is repaired, and its end offset does not imply that it has all earlier batches.
    */
   readonly isDamaged: boolean
+  /** The known corrupt or lost ranges, by their start. They survive a restart, and end with a repair or a deletion. */
+  readonly corruptRanges: readonly OffsetRange[]
   /**
    * The segments, oldest first. There is always at least one, and they cover the log from start to end without gaps.
    * Their sizes exclude batches that compaction has removed.
@@ -218,14 +221,6 @@ export interface DiskFaults {
  */
 export type StoreState = 'open' | 'full' | 'failed'
 
-/** A fault that the verification of a log has found. */
-export interface LogFault {
-  /** The affected offsets are [from, to). Both are -1 if the fault does not affect specific offsets. */
-  readonly from: Offset
-  readonly to: Offset
-  readonly fault: string
-}
-
 /** The partition logs of one node. */
 export interface LogStore {
   readonly state: StoreState
@@ -255,7 +250,7 @@ export interface LogStore {
   flush(): Promise<void>
   /** The listener is called with true when the disk is full, and with false when appends are accepted again. */
   onFull(listener: (full: boolean) => void): void
-  /** Sets the listener for logs that the drain cannot read. The journal grows until those batches are removed. */
+  /** Sets the listener for the corrupt ranges that a read, a verification or the drain finds. */
   onUnreadable(listener: (topicPartition: TopicPartition, error: StorageError) => void): void
   /** Saves high watermarks in one write. The write is not flushed, because an outdated high watermark is harmless. */
   saveHighWatermarks(
@@ -268,6 +263,8 @@ export interface LogStore {
   verify(topicPartition: TopicPartition, progress: (bytes: number) => void): Promise<readonly LogFault[]>
   /** Like `verify`, for about a megabyte of batches. The end offset is Infinity if no batch is at or after `from`. */
   verifyFrom(topicPartition: TopicPartition, from: Offset): Promise<VerifiedRange>
+  /** Returns the steps that repair one of this store's logs. */
+  repairOf(log: PartitionLog): LogRepair
   /** Returns the scrubber's saved progress, unless it is missing or corrupt. */
   scrubProgress(): ScrubProgress | undefined
   /** Saves the progress without a flush, because losing it only repeats some work. */
@@ -466,19 +463,4 @@ export class StorageError extends Error {
 /** Whether an error indicates that stored data is corrupt or missing. */
 export function isCorruption(error: unknown): error is StorageError {
   return error instanceof StorageError && error.kind === 'corrupt'
-}
-
-/** The result of verifying a part of a log. */
-export interface VerifiedRange {
-  readonly faults: readonly LogFault[]
-  readonly bytes: number
-  readonly endOffset: Offset
-}
-
-/** The position of the scrubber, which visits the logs in the order of their keys. */
-export interface ScrubProgress {
-  /** The next batch of the current pass, or null between two passes. */
-  readonly next: { readonly key: string; readonly offset: Offset } | null
-  /** The end of the last complete pass, or null if there has been none. */
-  readonly completedAt: Timestamp | null
 }

@@ -5,6 +5,7 @@ const reasons: Readonly<Record<string, string>> = {
   unknownTopic: 'the metadata has no such topic',
   notAssigned: 'not assigned to this node',
   conflict: 'conflicts with the leader',
+  repair: 'a corrupt log is being copied again, or its repair could not confirm all records',
   metadata: 'metadata that a restore has discarded',
 }
 

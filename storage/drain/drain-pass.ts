@@ -1,5 +1,5 @@
 /** One pass of the drain: copies the batches below a horizon to segment files, in steps that each serve many logs. */
-import type { Offset, TopicId, TopicPartition } from '../../lib/common/ids.ts'
+import type { Offset, TopicId } from '../../lib/common/ids.ts'
 import { markReached } from '../../lib/common/mark.ts'
 import { forEachLimited, Semaphore } from '../../lib/io/concurrency.ts'
 import type { PageStore } from '../index/page-store.ts'
@@ -25,8 +25,6 @@ export interface PassParts {
   budget(): Promise<SpaceBudget>
   /** Whether the pass must end, because the store is closing or cannot write. */
   isStopped(): boolean
-  /** See `LogStore.onUnreadable`. */
-  onUnreadable(topicPartition: TopicPartition, error: StorageError): void
   /** Called after each write with its size, and after each flush of a file. */
   onWork(topicId: TopicId, work: { readonly bytes: number; readonly flushes: number }): void
 }
@@ -130,13 +128,14 @@ export class DrainPass {
 
   /** Writes and flushes a copy. Returns false if it was not completed. */
   async #write(copy: FileCopy): Promise<boolean> {
-    const { topicPartition } = copy.plan.state
-    const { topicId } = topicPartition
+    const { log, state, locations, next: to } = copy.plan
+    const { topicId } = state.topicPartition
     try {
       while (copy.reading !== undefined) {
         // A batch that cannot be read now stays where it is, because the error may be temporary.
         const batches = await copy.reading.catch((error: unknown) => {
-          if (isCorruption(error) && !copy.isVoid) this.#parts.onUnreadable(topicPartition, error)
+          if (isCorruption(error) && !copy.isVoid)
+            log.recordFindings([{ from: locations[0]?.base ?? to, to, fault: error.message }])
           return this.#skip(error)
         })
         if (batches === undefined || copy.isVoid || this.#parts.isStopped()) return false

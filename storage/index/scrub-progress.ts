@@ -2,7 +2,8 @@
 import type { Database, Operation } from '../leveldb/database.ts'
 import { table, tableKey } from '../leveldb/keys.ts'
 import { decodeJson, encodeJson } from '../leveldb/value-codec.ts'
-import { isCorruption, type ScrubProgress } from '../types.ts'
+import type { ScrubProgress } from '../corruption.ts'
+import { isCorruption } from '../types.ts'
 
 const key = tableKey(table.scrubProgress)
 

@@ -4,6 +4,7 @@ import type { PageStore } from '../index/page-store.ts'
 import { ProducerSnapshots } from '../index/producer-snapshots.ts'
 import type { Position } from '../journal/entry.ts'
 import type { LogNumber } from '../leveldb/keys.ts'
+import type { OffsetRange } from '../corruption.ts'
 import type { StoreFormat } from '../types.ts'
 import { LeaderEpochs } from '../state/leader-epochs.ts'
 import { LogState, type LostRange } from './log-state.ts'
@@ -37,6 +38,8 @@ export interface LogRecord {
   readonly producersEnd?: Offset
   /** The permanently lost ranges. They are unrelated to the offset gaps that compaction leaves. */
   readonly holes: readonly LostRange[]
+  /** See `LogState.findings`. Absent if there are none. Earlier releases ignore this key. */
+  readonly findings?: readonly OffsetRange[]
   readonly segments: readonly SegmentRecord[]
   /** See `PartitionLog.cleanedTo`. Absent if it is the log start. */
   readonly cleaned?: Offset
@@ -80,6 +83,7 @@ export function recordOf(state: LogState, format: StoreFormat): LogRecord {
     producersAt: snapshots?.offsets ?? [],
     ...(producersEnd < (snapshots?.offsets.at(-1) ?? 0) ? { producersEnd } : {}),
     holes: state.lostRanges.filter(({ isFileMissing }) => isFileMissing !== true),
+    ...(state.findings.length > 0 ? { findings: state.findings } : {}),
     segments: state.segments.records(),
     ...(state.cleanedTo > state.startOffset ? { cleaned: state.cleanedTo } : {}),
     ...(Math.max(state.cleanedTo, state.purgedTo) > state.startOffset ? { purged: state.purgedTo } : {}),
@@ -117,7 +121,9 @@ export function restoreLog(
   state.recordedStart = record.start
   state.sizeBytes = record.bytes
   state.applied = record.applied
-  if (record.holes.length > 0) state.lostRanges = record.holes.map((range) => ({ from: range.from, to: range.to }))
+  if (record.holes.length > 0)
+    state.lostRanges = record.holes.map(({ from, to, isFilled }) => ({ from, to, ...(isFilled && { isFilled }) }))
+  if (record.findings !== undefined) state.findings = record.findings
   state.segments = LogSegments.restore(record.segments)
   state.cleanedTo = record.cleaned ?? 0
   state.purgedTo = record.purged ?? state.cleanedTo

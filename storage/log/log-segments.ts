@@ -164,6 +164,14 @@ export class LogSegments {
     if (this.#closed.length > 0) this.#closed = kept
   }
 
+  /** Sets the size of each segment to that of its batches, and returns the total. */
+  recount(bytesBetween: (from: Offset, to: Offset) => number): number {
+    const segments = [...this.#closed, this.#active]
+    for (const [i, segment] of segments.entries())
+      segment.bytes = bytesBetween(segment.base, segments[i + 1]?.base ?? Infinity)
+    return segments.reduce((sum, { bytes }) => sum + bytes, 0)
+  }
+
   #refresh(segment: Segment, end: Offset, maxBetween: MaxTimestampBetween): void {
     segment.max = segment.bytes === 0 ? -1 : maxBetween(segment.base, end)
     if (segment.bytes === 0) segment.first = -1

@@ -8,14 +8,14 @@ import { checkBatch } from '../journal/batch-check.ts'
 import type { IndexPage } from '../index/index-page.ts'
 import type { PageStore } from '../index/page-store.ts'
 import type { BatchLocation } from '../journal/reading.ts'
-import { isCorruption, type LogFault, type VerifiedRange } from '../types.ts'
+import type { LogFault, VerifiedRange } from '../corruption.ts'
+import { isCorruption } from '../types.ts'
+import type { ReadableLog } from './log-reader.ts'
 import type { StoredBatches } from './batch-reader.ts'
 import { type LogState, unknownEnd } from './log-state.ts'
 
 /** The log to verify. A change of `revision` means that batches were moved or removed, so a fault may be spurious. */
-export interface VerifiedLog {
-  readonly state: LogState
-  readonly revision: number
+export interface VerifiedLog extends Pick<ReadableLog, 'state' | 'revision' | 'recordFindings'> {
   readonly storedEndOffset: Offset
 }
 
@@ -36,7 +36,7 @@ export async function verifyLog(
   parts: VerificationParts,
   progress: (bytes: number) => void,
 ): Promise<readonly LogFault[]> {
-  const faults: LogFault[] = log.state.lostRanges.map(({ from, to }) => ({
+  const faults: LogFault[] = log.state.unreadableRanges.map(({ from, to }) => ({
     from,
     to: to === unknownEnd ? log.state.endOffset : to,
     fault: 'batches that were stored are missing',
@@ -44,9 +44,9 @@ export async function verifyLog(
   let bytes = 0
   let offset = log.state.startOffset
   while (faults.length < maxFaults && !log.state.dropped && offset < log.state.index.endOffset) {
-    const { lostRanges } = log.state
+    const { unreadableRanges } = log.state
     const verified = await verifyFrom(log, parts, offset, 'page')
-    faults.push(...verified.faults.filter((fault) => !isInHole(lostRanges, fault)))
+    faults.push(...verified.faults.filter((fault) => !isInHole(unreadableRanges, fault)))
     bytes += verified.bytes
     progress(bytes)
     offset = verified.endOffset
@@ -56,8 +56,8 @@ export async function verifyLog(
 }
 
 /**
- * Verifies the index page that has `from`, with all its batches or the batches of one read. If the log has changed in
- * the meantime, a fault may be spurious, so the result is empty and ends where it began.
+ * Verifies the index page that has `from`, with all its batches or the batches of one read, and records the findings.
+ * If the log has changed in the meantime, a fault may be spurious, so the result is empty and ends where it began.
  */
 export async function verifyFrom(
   log: VerifiedLog,
@@ -71,7 +71,10 @@ export async function verifyFrom(
   const verified = await verifyPage(log, parts, offset, extent)
   const hasChanged =
     log.revision !== revision || state.index.version !== version || state.startOffset > offset || log.state.dropped
-  return hasChanged && verified.faults.length > 0 ? { faults: [], bytes: 0, endOffset: offset } : verified
+  if (hasChanged && verified.faults.length > 0) return { faults: [], bytes: 0, endOffset: offset }
+  const faults = verified.faults.filter((fault) => !isInHole(state.unreadableRanges, fault))
+  if (!hasChanged) log.recordFindings(faults, { from: offset, to: verified.endOffset })
+  return verified
 }
 
 type Extent = 'page' | 'one read'
@@ -160,16 +163,30 @@ async function verifyBatches(
       if ((page.ends[i] as Offset) > state.startOffset && (page.ends[i] as Offset) <= storedEndOffset) part.push(i)
     }
     const locations = part.map((entry) => state.locationOf(page, entry))
-    const stored = await batches.read(locations)
-    for (const [n, entry] of part.entries()) {
-      const batch = stored[n]
-      const fault = batch === undefined ? 'the batch is missing' : checkBatch(batch, locations[n] as BatchLocation)
-      bytes += stored[n]?.length ?? 0
+    for (const [n, fault] of (await faultsAt(locations, batches)).entries()) {
+      const entry = part[n] as number
+      if (fault !== missingBatch) bytes += page.sizes[entry] as number
       if (fault !== undefined) faults.push({ from: page.bases[entry] as Offset, to: page.ends[entry] as Offset, fault })
     }
-    releaseAll(stored)
   }
   return { faults, bytes }
+}
+
+const missingBatch = 'the batch is missing'
+
+/** Returns the fault of each batch. After a read error, it bisects the batches to find those that are unreadable. */
+async function faultsAt(locations: readonly BatchLocation[], batches: StoredBatches): Promise<(string | undefined)[]> {
+  try {
+    const stored = await batches.read(locations)
+    const faults = locations.map((location, n) => (stored[n] ? checkBatch(stored[n], location) : missingBatch))
+    releaseAll(stored)
+    return faults
+  } catch (error) {
+    if (!isCorruption(error)) throw error
+    if (locations.length === 1) return [error.message]
+    const half = locations.length >> 1
+    return [...(await faultsAt(locations.slice(0, half), batches)), ...(await faultsAt(locations.slice(half), batches))]
+  }
 }
 
 /** Checks that the index, the segments and the log state agree on the size of the log. */

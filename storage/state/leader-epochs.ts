@@ -86,6 +86,30 @@ export class LeaderEpochs {
     return undefined
   }
 
+  /** Returns the epoch of the first record at or after `offset`, and the end of its records. */
+  firstEndingAbove(offset: Offset, logEndOffset: Offset): EpochEnd | undefined {
+    for (const [i, { epoch }] of this.entries.entries()) {
+      const next = this.entries[i + 1]
+      const endOffset = next?.after ?? next?.startOffset ?? logEndOffset
+      if (endOffset > offset) return { epoch, endOffset }
+    }
+    return undefined
+  }
+
+  /** Adds what a scan of the batches has shown. Where compaction has left a gap, the existing entry is more exact. */
+  complete(scanned: LeaderEpochs, startOffset: Offset): void {
+    const byEpoch = new Map(this.entries.map((entry) => [entry.epoch, entry]))
+    for (const entry of scanned.entries) {
+      const known = byEpoch.get(entry.epoch)
+      if (known === undefined || (entry.after === undefined && entry.startOffset <= known.startOffset))
+        byEpoch.set(entry.epoch, entry)
+    }
+    this.restore(
+      [...byEpoch.values()].sort((a, b) => a.epoch - b.epoch),
+      startOffset,
+    )
+  }
+
   /** Restores an earlier list of entries, and trims it to the current log start `startOffset`. */
   restore(entries: readonly EpochStart[], startOffset: Offset): void {
     this.entries = entries

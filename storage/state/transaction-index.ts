@@ -104,6 +104,14 @@ export class TransactionIndex {
     this.#savedTo = Math.min(this.#savedTo, endOffset)
   }
 
+  /** Takes over the transactions of another index, for a log that starts at `startOffset`. */
+  replaceWith(other: TransactionIndex, startOffset: Offset): void {
+    this.truncateTo(0)
+    this.#aborted = other.#aborted
+    this.#unreplicated = other.#unreplicated
+    this.deleteTo(startOffset)
+  }
+
   /** Removes the aborted transactions whose marker is below the new log start. */
   deleteTo(startOffset: Offset): void {
     this.#filter(0, this.#find(startOffset), () => false)

@@ -27,19 +27,14 @@ import type { DirectFiles } from '../segment-files/direct-files.ts'
 import { DirectPolicy } from '../log/direct-policy.ts'
 import { DrainThrottle } from '../log/drain-throttle.ts'
 import type { SegmentFolder } from '../segment-files/segment-folder.ts'
-import {
-  type LogFault,
-  type ScrubProgress,
-  type VerifiedRange,
-  type LogStore,
-  type PartitionLog,
-  StorageError,
-  type StoreState,
-} from '../types.ts'
+import type { LogFault, LogRepair, ScrubProgress, VerifiedRange } from '../corruption.ts'
+import { repairOf } from '../repair/log-repair.ts'
+import { type LogStore, type PartitionLog, StorageError, type StoreState } from '../types.ts'
 import type { StoredBatches } from '../log/batch-reader.ts'
 import { LogState } from '../log/log-state.ts'
 import { Maintenance } from './maintenance.ts'
-import { type LogHost, StoredLog, writeCreateMarker } from '../log/stored-log.ts'
+import { type LogHost, writeCreateMarker } from '../log/log-host.ts'
+import { StoredLog } from '../log/stored-log.ts'
 import { TailCache } from '../log/tail-cache.ts'
 import { verifyFrom, verifyLog } from '../log/verification.ts'
 import type { Turns } from '../../lib/io/turns.ts'
@@ -79,7 +74,7 @@ export interface LogStoreParts {
 const unsyncedMs = 1000
 
 /** The LogStore implementation. All logs share one journal and one index database. */
-export class NodeLogStore implements LogStore, LogHost {
+export class NodeLogStore implements LogStore, LogHost<StoredLog> {
   readonly queue: WriteQueue
   readonly cache: TailCache
   readonly journal: Journal
@@ -137,7 +132,6 @@ export class NodeLogStore implements LogStore, LogHost {
       isFull: () => this.state === 'full',
       sync: () => this.sync(),
       fail: (error) => this.fail(error),
-      onUnreadable: (topicPartition, error) => this.#onUnreadable?.(topicPartition, error),
       counters: () => ({ nextLog: this.#nextLog, lostSteps: this.#lostEntries }),
     })
     this.#nextLog = recovered.nextLog
@@ -299,6 +293,16 @@ export class NodeLogStore implements LogStore, LogHost {
     return log === undefined
       ? { faults: [], bytes: 0, endOffset: Infinity }
       : await verifyFrom(log, this, from, 'one read')
+  }
+
+  repairOf(log: PartitionLog): LogRepair {
+    return repairOf(log, this)
+  }
+
+  findingsChanged(log: StoredLog, error: StorageError | undefined): void {
+    this.markDirty(log)
+    this.maintenance.checkpointSoon()
+    if (error !== undefined) this.#onUnreadable?.(log.topicPartition, error)
   }
 
   scrubProgress(): ScrubProgress | undefined {

@@ -39,6 +39,7 @@ export class Maintenance {
   checkpointAt: number
   #format3: { readonly live: LiveBytes; readonly reclaimer: Reclaimer } | undefined
   #checkpoint: Promise<void> | undefined
+  #isCheckpointQueued = false
   #spaceTimer: Timer | undefined
 
   constructor({ live, ...parts }: MaintenanceParts) {
@@ -124,6 +125,17 @@ export class Maintenance {
       this.#checkpoint = undefined
       this.checkpointAt = nextAt
     }
+  }
+
+  /** Starts a checkpoint as soon as the current one has ended. Calls share it until it starts. */
+  checkpointSoon(): void {
+    if (this.#isCheckpointQueued) return
+    this.#isCheckpointQueued = true
+    Promise.resolve(this.#checkpoint)
+      .finally(() => (this.#isCheckpointQueued = false))
+      .then(() => (this.#parts.isStopped() ? undefined : this.checkpoint()))
+      // The error is ignored here, because it has already been reported to `fail`.
+      .catch(() => undefined)
   }
 
   async #runCheckpoint(): Promise<void> {

@@ -17,6 +17,7 @@ class NullLog implements PartitionLog {
   storedEndOffset = 0
   sizeBytes = 0
   readonly isDamaged = false
+  readonly corruptRanges = []
   readonly revision = 0
   readonly cleanedTo = 0
   readonly purgedTo = 0

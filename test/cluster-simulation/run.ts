@@ -62,6 +62,7 @@ import { playWrongDisk } from './wrong-disks/scenario.ts'
 import { Causes } from './world/causes.ts'
 import { currentWorld, World } from './world/world.ts'
 import { simulatedPace } from './pace.ts'
+import { corruptionPlan, playCorruption } from './corruption/scenario.ts'
 import { outagePlan, playOutages } from './restores/outages.ts'
 
 /** The result of a history. */
@@ -97,6 +98,8 @@ export interface SimulationOptions {
   readonly restores?: boolean
   /** Runs the outage scenario instead. */
   readonly outages?: boolean
+  /** Runs the corruption scenario instead. */
+  readonly corruption?: boolean
   /** Runs a case of the partial faults instead. */
   readonly partial?: PartialMode | undefined
   /** Whether to count events by cause, which slows down the run. */
@@ -206,9 +209,8 @@ export const simulate: Simulate = async (seed, options = {}) => {
   const deps = jobDeps(scene, plan, choice, fail)
   let isOver = false
   world.start('client', scene.clients, () => {
-    const playing = options.outages
-      ? playOutages(scene, deps)
-      : play(seed, partial ?? options.wrongDisk, plan, scene, deps)
+    const scenario = options.outages ? playOutages : options.corruption ? playCorruption : undefined
+    const playing = scenario?.(scene, deps) ?? play(seed, partial ?? options.wrongDisk, plan, scene, deps)
     playing.then(
       () => (isOver = true),
       (error: unknown) => fail(`the run: ${(error as Error).stack}`),
@@ -233,9 +235,10 @@ export const simulate: Simulate = async (seed, options = {}) => {
   }
 }
 
-function planOf(choice: Seeded, { wrongDisk, restores, outages, partial }: SimulationOptions): Plan {
+function planOf(choice: Seeded, { wrongDisk, restores, outages, corruption, partial }: SimulationOptions): Plan {
   const drawn = drawPlan(choice, earlier !== undefined)
   if (outages === true) return outagePlan(drawn, choice)
+  if (corruption === true) return corruptionPlan(drawn)
   if (restores === true) return restorePlan(drawn, choice)
   if (wrongDisk !== undefined) return { ...quietPlan(drawn, wrongDisk.flushes), mayFork: wrongDisk.disk === 'snapshot' }
   // An earlier release has no marks, and the probes cannot lose its messages.

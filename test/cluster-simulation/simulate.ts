@@ -24,6 +24,8 @@ With --restores, the seeds restore nodes from backups of independent times, inst
 
 With --outages, all machines lose power, and their logs lose different tails.
 
+With --corruption, every replica is damaged in different batches.
+
 With --partial faults, each seed injects one lasting fault, with the default timeouts. With --partial noise, it injects
 only disturbances to which the cluster must not react.
 
@@ -52,6 +54,7 @@ const { values } = parseArgs({
     'wrong-disk': { type: 'string' },
     restores: { type: 'boolean', default: false },
     outages: { type: 'boolean', default: false },
+    corruption: { type: 'boolean', default: false },
     partial: { type: 'string' },
     causes: { type: 'boolean', default: false },
     keep: { type: 'boolean', default: false },
@@ -63,7 +66,7 @@ if (values.help) {
   console.log(usage)
   process.exit()
 }
-const { bug, upgrade, restores, outages, partial } = values
+const { bug, upgrade, restores, outages, corruption, partial } = values
 if (partial !== undefined && partial !== 'faults' && partial !== 'noise')
   throw new Error('--partial is faults or noise')
 if (bug !== undefined && !mutants.some(({ name }) => name === bug))
@@ -79,11 +82,11 @@ const simulate = await loadSimulator(bug, [
 const given =
   (restores ? ' --restores' : '') +
   (outages ? ' --outages' : '') +
+  (corruption ? ' --corruption' : '') +
   (partial === undefined ? '' : ` --partial ${partial}`) +
   (bug === undefined ? '' : ` --bug ${bug}`) +
   (upgrade === undefined ? '' : ` --upgrade ${upgrade}`)
-const common: SimulationOptions =
-  bug === undefined ? { restores, outages, partial } : { restores, outages, partial, bug }
+const common: SimulationOptions = { restores, outages, corruption, partial, ...(bug === undefined ? {} : { bug }) }
 /** Number of delay variations that --shrink tries before it keeps a fault. */
 const mostLuck = 3
 /** A long run prints a progress line after this many seeds. */

@@ -137,7 +137,7 @@ export const states: readonly State[] = [
     ...healthy,
     rating: 'degraded',
     nodes: 'running running impaired',
-    findings: ['readErrors 3'],
+    findings: ['corruptLogs 3', 'readErrors 3'],
     leave: ['topic delete worn'],
   },
   // A node that has lost its disk restarts, and copies its replicas again.

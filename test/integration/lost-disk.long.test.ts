@@ -184,7 +184,7 @@ t.test('a leader with flipped bits on its disk serves no wrong data and repairs 
   const sound = await readPartition(await (others[0] as ClusterNode).wire(), topic, 0)
   // The node finds corruption in its newest records at startup, and in older records when they are read.
   await until('the node serves every batch', async () => (await countUnserved(t, hurt, sound)) === 0, 240_000)
-  assertMatch(t, hurt.log, /log is damaged: deleting it/)
+  assertMatch(t, hurt.log, /no known corruption any more/)
   await inSync(cluster)
   t.strictSame((await load.complaints(cluster.nodes)).slice(0, 20), [], 'all replicas have everything')
   await hurt.stop()
@@ -209,9 +209,7 @@ t.test(
       () => true,
       () => false,
     )
-    t.comment(
-      started ? `it starts${/log is damaged/.test(hurt.log) ? ', and empties the log' : ''}` : hurt.log.slice(-500),
-    )
+    t.comment(started ? `it starts${/is damaged/.test(hurt.log) ? ' with a damaged log' : ''}` : hurt.log.slice(-500))
     if (!started) {
       await hurt.kill()
       await hurt.wipe()

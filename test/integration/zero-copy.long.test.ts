@@ -41,18 +41,28 @@ async function assertExact(t, wire) {
     t.ok(contentsOf(await readPartition(wire, 'orders', 0)).equals(contentsOf(batches)), `read ${pass} is exact`)
 }
 
-t.test('only a plaintext listener sends unverified batches', { skip: obstacle }, async (t) => {
-  const tls = await prepareTlsListeners(1)
-  const node = await filledNode(t, { set: { ...set, ...tls.nodeConfigs }, listenerOf: tls.listenerOf })
-  const [host, port] = tls.addresses[0].split(':')
-  const secure = new Wire(connect({ host, port, ca: readFileSync(tls.clientSettings['ssl.ca.location']) }))
-  t.teardown(() => secure.close())
-  const plain = await node.wire()
-  await Promise.all([assertExact(t, plain), assertExact(t, secure)])
-  await until('a segment file has the record', () => damageSegment(node.dataDir, 'order 20 '), 300_000)
-  await assertRejects(t, readPartition(plain, 'orders', 0, 20), { message: /has a wrong CRC/ })
-  await assertRejects(t, readPartition(secure, 'orders', 0, 20), { message: /error 56$/ })
-})
+t.test(
+  'only a plaintext listener sends unverified batches, and none of a log with known corruption',
+  { skip: obstacle },
+  async (t) => {
+    const tls = await prepareTlsListeners(1)
+    const node = await filledNode(t, { set: { ...set, ...tls.nodeConfigs }, listenerOf: tls.listenerOf })
+    const [host, port] = tls.addresses[0].split(':')
+    const secure = new Wire(connect({ host, port, ca: readFileSync(tls.clientSettings['ssl.ca.location']) }))
+    t.teardown(() => secure.close())
+    const plain = await node.wire()
+    await Promise.all([assertExact(t, plain), assertExact(t, secure)])
+    await until('a segment file has the record', () => damageSegment(node.dataDir, 'order 20 '), 300_000)
+    await assertRejects(t, readPartition(plain, 'orders', 0, 20), { message: /has a wrong CRC/ })
+    await assertRejects(t, readPartition(secure, 'orders', 0, 20), { message: /error 56$/ })
+    // The verified read has made the corruption known, which a restart must not undo.
+    await assertRejects(t, readPartition(plain, 'orders', 0, 20), { message: /error 56$/ })
+    await node.stop()
+    await node.start()
+    await createTopic(await node.wire(), 'orders', 1)
+    await assertRejects(t, readPartition(await node.wire(), 'orders', 0, 20), { message: /error 56$/ })
+  },
+)
 
 t.test('a node without node:ffi says so, and verifies its reads', async (t) => {
   const node = await filledNode(t, { nodeArgs: obstacle === undefined ? ['--no-experimental-ffi'] : [] })

@@ -304,7 +304,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
  */
 export const storageLayers: readonly (readonly string[])[] = [
   ['state/'],
-  ['types.ts', 'limits.ts', 'deferred.ts'],
+  ['types.ts', 'corruption.ts', 'limits.ts', 'deferred.ts'],
   ['leveldb/'],
   ['disk/'],
   ['segment-files/'],
@@ -312,7 +312,7 @@ export const storageLayers: readonly (readonly string[])[] = [
   ['index/'],
   ['metadata/'],
   ['log/'],
-  ['checkpoint/'],
+  ['checkpoint/', 'repair/'],
   ['drain/'],
   ['old-formats/format-3/'],
   ['recovery/'],

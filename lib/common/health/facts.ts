@@ -41,6 +41,8 @@ export interface ScrubFacts {
   readonly lastFinding: string | null
   /** The number of logs that are corrupt now, whichever reader has found that. */
   readonly unrepairedLogs: number
+  /** The name and the first corrupt range of one of those logs. */
+  readonly firstUnrepaired: string | null
 }
 
 interface PeerReport {

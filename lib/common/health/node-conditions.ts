@@ -110,6 +110,19 @@ export const nodeConditions = {
         command: node.process === null ? null : 'samsa restart',
       },
   },
+  corruptLogs: {
+    state: 'impaired',
+    explainsSymptoms: false,
+    find: ({ id, store }) => {
+      const { unrepairedLogs = 0, firstUnrepaired = null } = store?.scrubber ?? {}
+      // Missing files have their own remedy, which must come before any deletion.
+      if (unrepairedLogs === 0 || store?.missingFiles !== 0) return false
+      const summary = `Node ${id} has ${plural(unrepairedLogs, 'corrupt log')}`
+      const example = firstUnrepaired === null ? '' : `${unrepairedLogs === 1 ? ':' : ', such as'} ${firstUnrepaired}`
+      const message = `${summary}${example}. The node repairs a log from the other replicas, so start any that are down. If no replica has the records, restore a backup, or delete all records through the corrupt offsets.`
+      return { summary, message, command: null }
+    },
+  },
   readErrors: {
     state: 'impaired',
     explainsSymptoms: false,

@@ -4,7 +4,7 @@
  */
 import type { EpochId } from '../../common/epoch-ids.ts'
 import type { BrokerEpoch, Millis, NodeId, Offset, TopicPartition } from '../../common/ids.ts'
-import type { AgingClock, Clock, Logger, Timer } from '../../common/deps.ts'
+import type { AgingClock, Clock, Logger } from '../../common/deps.ts'
 import { Semaphore } from '../../io/concurrency.ts'
 import type { Turns } from '../../io/turns.ts'
 import { createShard } from '../coordinator/groups/shard.ts'
@@ -37,12 +37,14 @@ import type { MetadataQuorum } from './metadata-quorum.ts'
 import type { PartitionDeps } from './partition.ts'
 import { activeProducers } from './produce/active-producers.ts'
 import { ProduceService } from './produce/produce.ts'
+import { ProducerExpiry, type ProducerExpiryOptions } from './produce/producer-expiry.ts'
 import { ProducerIds } from './produce/producer-ids.ts'
 import { type LogConflictDeps, LogConflicts } from './recovery/log-conflicts.ts'
 import { LogReporter } from './recovery/log-reporter.ts'
 import { provenRemoved } from './recovery/quarantine.ts'
 import type { RecoveryQuorum } from './recovery/recovery-quorum.ts'
-import { Resignations } from './recovery/resignations.ts'
+import { type LogRepairDeps, LogRepairs } from './corruption/log-repairs.ts'
+import { Resignations } from './corruption/resignations.ts'
 import { FlushScheduler } from './replication/flush-scheduler.ts'
 import { HighWatermarkCheckpoint } from './replication/high-watermark-checkpoint.ts'
 import { IsrChanges } from './replication/isr-changes.ts'
@@ -62,7 +64,7 @@ import { RepairQueries } from './repair/repair-queries.ts'
 import { forEachStep } from '../../common/steps.ts'
 
 /** Options that are fixed at startup. */
-export interface BrokerOptions {
+export interface BrokerOptions extends ProducerExpiryOptions {
   readonly nodeId: NodeId
   /** Broker epoch of this process. */
   readonly brokerEpoch: BrokerEpoch
@@ -82,9 +84,6 @@ export interface BrokerOptions {
    * True if `replica.selector.class` is the rack-aware selector, which redirects consumers to a replica in their rack.
    */
   readonly rackAware: boolean
-  /** `producer.id.expiration.ms` and `producer.id.expiration.check.interval.ms` */
-  readonly producerExpirationMs: Millis
-  readonly producerExpirationCheckMs: Millis
   /** Returns `transaction.partition.verification.enable`. The default is true. */
   readonly verifiesTransactions?: () => boolean
   /** Returns the effective configs of a topic. It is called again whenever configs change. */
@@ -103,7 +102,7 @@ export interface BrokerOptions {
 }
 
 /** Dependencies of a broker. `loadCodecs()` must have resolved, and the quorum's image must be up to date. */
-export interface BrokerDeps {
+export interface BrokerDeps extends Pick<LogRepairDeps, 'askForBatches' | 'hasRoomFor' | 'onCorruptLogs'> {
   readonly quorum: MetadataQuorum
   readonly recovery: RecoveryQuorum
   readonly logs: LogStore
@@ -174,6 +173,7 @@ export interface NodeBroker extends Broker {
   handlePeerRequest(payload: Payload): Promise<Payload>
   readonly share: ShareService
   readonly repair: Pick<RepairQueries, 'respond'>
+  readonly logRepairs: Pick<LogRepairs, 'respond' | 'corrupt'>
   readonly partitions: LocalReplicas['all']
 }
 
@@ -187,7 +187,7 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
     () => replicas,
     () => coordinators,
   )
-  const shared = replicaDeps(options, deps, contact, (topicPartition) => replicas.get(topicPartition)?.replica)
+  const shared = replicaDeps(options, deps, contact, (topicPartition) => replicas.get(topicPartition))
   const replicas: LocalReplicas = localReplicas(options, deps, shared)
   const reporter = new LogReporter({ ...recoveryDeps(options, deps), partitions: () => replicas.all() })
   let closed = false
@@ -216,6 +216,7 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
     }),
   )
   await replicas.start()
+  await shared.repairs.start()
   for (const check of checks) check.schedule()
   for (const coordinator of coordinators) coordinator.start()
   const expiry = new ProducerExpiry(replicas, agingClock, options)
@@ -229,6 +230,7 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
     transactions,
     share,
     repair,
+    logRepairs: shared.repairs,
     inspection: inspectLogs(replicas, logs, shared.stalls),
     backups,
     leadership: contact,
@@ -239,6 +241,7 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
       closed = true
       unsubscribe()
       stopCoordinating()
+      shared.repairs.close()
       for (const part of [backups, contact, expiry, ...checks, shared.isrChanges, shared.ticks, shared.stalls])
         part.close()
       await cleanup?.close()
@@ -324,14 +327,15 @@ function replicaDeps(
   options: BrokerOptions,
   deps: BrokerDeps,
   controllerContact: LeadershipChecks,
-  findReplica: FindReplica,
+  find: FindPartition,
 ): PartitionDeps & {
   readonly isrChanges: IsrChanges
   readonly resignations: Resignations
+  readonly repairs: LogRepairs
 } {
   const { nodeId, brokerEpoch, replicaLagMs: lagMs, highWatermarkSaveMs } = options
   const { quorum, logs, runningClock: clock = deps.clock, logger, onFailure, createReplicator } = deps
-  const replicator = createReplicator?.(findReplica) ?? noReplicator
+  const replicator = createReplicator?.((topicPartition) => find(topicPartition)?.replica) ?? noReplicator
   const verdicts = options.avoidsSlowBrokers ? deps.health : undefined
   return {
     nodeId,
@@ -352,6 +356,7 @@ function replicaDeps(
     health: deps.health,
     replication: { lagMs, isrRetryMs, standingOf: verdicts?.standingOf, isRecovered: verdicts?.isRecovered },
     resignations: new Resignations(recoveryDeps(options, deps)),
+    repairs: new LogRepairs({ ...deps, nodeId, find }),
     resolveConflict: new LogConflicts(recoveryDeps(options, deps)).resolve,
   }
 }
@@ -464,31 +469,4 @@ function transactionCoordinator(
     },
     quorum.image,
   )
-}
-
-/** Periodically expires the state of idle producers. */
-class ProducerExpiry {
-  readonly #replicas: LocalReplicas
-  readonly #clock: AgingClock
-  readonly #options: BrokerOptions
-  #timer: Timer
-
-  constructor(replicas: LocalReplicas, clock: AgingClock, options: BrokerOptions) {
-    this.#replicas = replicas
-    this.#clock = clock
-    this.#options = options
-    this.#timer = this.#schedule()
-  }
-
-  #schedule(): Timer {
-    return this.#clock.after(this.#options.producerExpirationCheckMs, () => {
-      const before = this.#clock.past(this.#options.producerExpirationMs)
-      for (const partition of this.#replicas.all()) partition.expireProducers(before)
-      this.#timer = this.#schedule()
-    })
-  }
-
-  close(): void {
-    this.#timer.cancel()
-  }
 }

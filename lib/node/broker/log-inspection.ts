@@ -1,7 +1,8 @@
 /** Lets operators inspect the logs of this node as they are stored, including records that are not committed yet. */
 import type { ErrorName } from '../../common/errors.ts'
 import type { Offset, TopicPartition } from '../../common/ids.ts'
-import { type LogFault, type LogSegment, type LogStore, StorageError } from '../../../storage/types.ts'
+import type { LogFault } from '../../../storage/corruption.ts'
+import { type LogSegment, type LogStore, StorageError } from '../../../storage/types.ts'
 import type { LocalReplicas } from './local-replicas.ts'
 import type { QuarantinedLog } from './recovery/quarantined-logs.ts'
 import type { StalledReplica, StalledReplicas } from './replication/stalled-replicas.ts'

@@ -8,17 +8,16 @@ import type { LeaderEpoch, Millis, Offset, Timestamp, TopicPartition } from '../
 import type { Logger } from '../../common/deps.ts'
 import type { TransactionMarker } from '../../common/transaction-marker.ts'
 import type { PartitionImage } from '../metadata/image.ts'
-import { hasSpareCopies } from '../metadata/log-repair.ts'
 import { isUnderMinIsr } from '../replication/leader.ts'
 import type { ClusterView, ReplicationOptions, Role } from '../replication/state.ts'
-import { isCorruption, type PartitionLog, StorageError } from '../../../storage/types.ts'
+import { isCorruption, type PartitionLog } from '../../../storage/types.ts'
 import { endOfEpoch } from './fetch/epoch-end.ts'
 import { type ReadListener, Readers } from './fetch/readers.ts'
 import type { ControllerContact, Need } from './leadership/controller-contact.ts'
 import { type LogConfig, segmentLimitsOf } from './log-config.ts'
 import { AckWaits, type WaitDone } from './produce/ack-waits.ts'
 import { type Appended, appendAsLeader, appendMarker } from './produce/leader-append.ts'
-import { isDispensable, type LogDefect, type Resignations } from './recovery/resignations.ts'
+import { isDispensable, type LogDefect, type RepairStage, type Resignations } from './corruption/resignations.ts'
 import type { ReplicaOwner, ReplicaDeps } from './replication/driver-deps.ts'
 import type { HighWatermarkCheckpoint } from './replication/high-watermark-checkpoint.ts'
 import { ReplicaDriver } from './replication/replica-driver.ts'
@@ -30,6 +29,7 @@ export interface PartitionDeps extends ReplicaDeps {
   readonly logger: Logger
   readonly highWatermarks: HighWatermarkCheckpoint
   readonly resignations: Pick<Resignations, 'add'>
+  readonly repairs: { add(partition: Partition): void }
   readonly controllerContact: ControllerContact<Partition>
   readonly replication: Omit<ReplicationOptions, 'minInSyncReplicas' | 'flushMessages' | 'isCompacted'>
 }
@@ -52,14 +52,13 @@ export class Partition implements ReplicaOwner {
   config: LogConfig
   /** Whether this replica has been the leader since its log was opened. */
   hasLed = false
+  repairStage: RepairStage | undefined
   readonly #deps: PartitionDeps
   #state: 'opening' | 'online' | 'offline' | 'closed' = 'opening'
   #replica: ReplicaDriver | undefined
   #whenOpened = noCallbacks
-  /** A damaged log that could not be emptied because the disk was full. */
-  #unresetLog: PartitionLog | undefined
-  /** True if a read or a truncation has found corrupt data in the log. */
-  #isCorrupt = false
+  /** True if the partition is offline because a change of its log has failed on corrupt data. */
+  #hasFailedOnCorruption = false
   #image: PartitionImage | undefined
   #cluster: ClusterView | undefined
   readonly #ackWaits: AckWaits
@@ -227,14 +226,15 @@ export class Partition implements ReplicaOwner {
   online(log: PartitionLog): void {
     if (this.#state === 'closed') return
     log.setSegmentLimits(segmentLimitsOf(this.config))
-    if (log.isDamaged && this.#mayResetLog) return this.#resetLog(log)
-    if (log.isDamaged) this.#deps.resignations.add(this)
+    this.repairStage = undefined
+    this.#hasFailedOnCorruption = false
     const highWatermark = this.#deps.logs.savedHighWatermark(this.topicPartition)
     this.#replica = new ReplicaDriver(this, log, highWatermark, this.#replicationOptions(), this.#deps)
     this.#resetLastStable()
     this.#state = 'online'
     if (this.#image !== undefined && this.#cluster !== undefined)
       this.#replica.applyAssignment(this.#image, this.#cluster)
+    this.#handleDefect()
     this.#callWhenOpened()
   }
 
@@ -244,30 +244,38 @@ export class Partition implements ReplicaOwner {
    */
   get defect(): LogDefect | undefined {
     if (this.#state === 'closed' || this.#state === 'opening') return undefined
-    if (this.#replica?.log.isDamaged === true) return 'damaged'
-    if (this.#isCorrupt) return this.#state === 'online' ? 'unreadable' : 'damaged'
+    const log = this.#replica?.log
+    if (log?.isDamaged === true || this.#hasFailedOnCorruption || this.repairStage === 'suspended') return 'damaged'
+    if (this.#state === 'online' && log?.corruptRanges.length !== 0) return 'unreadable'
     return this.#state === 'offline' && this.#deps.logs.state === 'open' ? 'offline' : undefined
   }
 
-  get #mayResetLog(): boolean {
-    return this.#image !== undefined && isDispensable(this.#image, this.#deps.nodeId)
+  #handleDefect(): void {
+    if (this.defect === undefined) return
+    this.#deps.resignations.add(this)
+    this.#deps.repairs.add(this)
   }
 
-  /** Empties a damaged log, so that the replica fetches everything from the leader again. */
-  #resetLog(log: PartitionLog): void {
-    this.#deps.logger.warn(
-      { partition: this.name, logStartOffset: log.logStartOffset, logEndOffset: log.logEndOffset },
-      'log is damaged: deleting it and fetching it from the leader',
-    )
+  /** Takes the replica offline, so that its repair can empty the log. */
+  #suspend(): void {
+    this.repairStage = 'suspended'
     this.#lowestTruncation = 0
-    this.#isCorrupt = false
-    log.resetTo(log.logStartOffset).then(
-      () => this.online(log),
-      (error: unknown) => {
-        if (error instanceof StorageError && error.kind === 'full') this.#unresetLog = log
-        this.offline(error)
-      },
-    )
+    this.#end('offline')
+  }
+
+  /** Ends a suspension without emptying the log. */
+  resume(): void {
+    this.repairStage = undefined
+    if (!this.#hasFailedOnCorruption) this.online(this.log)
+  }
+
+  /** Called when the log has no known corruption any more. */
+  repaired(): void {
+    this.repairStage = undefined
+    this.#reported = undefined
+    this.replica?.resumeFetching()
+    this.#resetLastStable()
+    this.#readers.changed()
   }
 
   /** Takes the partition offline because its log cannot be opened or used. Other partitions are not affected. */
@@ -275,8 +283,8 @@ export class Partition implements ReplicaOwner {
     if (this.#state === 'closed' || this.#state === 'offline') return
     this.#deps.logger.error({ partition: this.name, err: error }, 'partition is offline: its log cannot be used')
     this.#end('offline')
-    this.#isCorrupt ||= isCorruption(error) && this.#replica !== undefined
-    this.#deps.resignations.add(this)
+    this.#hasFailedOnCorruption = isCorruption(error) && this.#replica !== undefined
+    this.#handleDefect()
   }
 
   /** Closes the partition because its replica was removed or the node is stopping. */
@@ -304,19 +312,12 @@ export class Partition implements ReplicaOwner {
 
   /** Resumes the partition after the disk has started to accept writes again. */
   storeOpened(): void {
-    const log = this.#unresetLog
-    this.#unresetLog = undefined
-    if (log !== undefined && this.#state === 'offline') this.#resetLog(log)
     this.#replica?.storeOpened()
   }
 
-  /**
-   * Logs an error only once for each `message`, because clients keep retrying. If the log is corrupt, the replica
-   * resigns so that another replica can lead.
-   */
+  /** Logs an error only once for each `message`, because clients keep retrying. A corrupt log starts its repair. */
   report(error: Error, message: string): void {
-    this.#isCorrupt ||= isCorruption(error)
-    if (this.#isCorrupt) this.#deps.resignations.add(this)
+    if (isCorruption(error) && this.repairStage !== 'suspended') this.#handleDefect()
     this.#reported ??= new Set()
     if (this.#reported.has(message)) return
     this.#reported.add(message)
@@ -333,12 +334,10 @@ export class Partition implements ReplicaOwner {
     if (before === undefined) return
     // The leader may add this replica to the ISR after any fetch in the current partition epoch, so the log is emptied
     // only at the beginning of a new partition epoch.
-    const isRepairable = this.defect === 'damaged' || (this.defect === 'unreadable' && hasSpareCopies(image.isr))
-    if (isRepairable && image.partitionEpoch > before.partitionEpoch && this.#mayResetLog) {
-      this.#openReplica().close()
-      this.#state = 'opening'
-      this.#resetLog(this.log)
-    }
+    const needsNewCopy = this.repairStage === 'needsNewCopy' && this.defect !== undefined
+    if (needsNewCopy && image.partitionEpoch > before.partitionEpoch && isDispensable(image, this.#deps.nodeId))
+      this.#suspend()
+    this.#handleDefect()
     if (before.leaderEpoch !== image.leaderEpoch) this.#endWaits()
     else if (this.#replica?.role.kind === 'leader') logIsr(this.#deps.logger, this.name, this.#replica, before, image)
     else if (!image.isr.includes(this.#deps.nodeId)) this.#readers.changed()

@@ -8,6 +8,7 @@ import { isManagedTopic } from '../../config/internal-topics.ts'
 import { configKey, type MetadataImage, type PartitionImage } from '../metadata/image.ts'
 import type { ConfigRecord, PartitionChangeReason, PartitionChangeRecord } from '../metadata/records.ts'
 import { replicaListProblem } from './assignments.ts'
+import { corruptionProblem } from './corrupt-replicas.ts'
 import { type Decision, type DecisionInputs, failure, itemError, type ItemResult } from './decision.ts'
 import { leaderRules } from './leader-rules.ts'
 import { partitionChange } from './partition-change.ts'
@@ -100,15 +101,20 @@ function decideReassignment(
   const record = (
     { isr, replicas: all, addingReplicas, removingReplicas }: ReassignmentChange,
     reason: PartitionChangeReason,
-  ): PartitionChangeRecord =>
-    partitionChange(rules, topic, partition, { isr, replicas: all, addingReplicas, removingReplicas }, { reason })
+  ): ItemResult<PartitionChangeRecord> => {
+    const target = { isr, replicas: all, addingReplicas, removingReplicas }
+    const risk = corruptionProblem(inputs.isCorrupt, topic.topicId, partition, target)
+    return risk === undefined
+      ? { value: partitionChange(rules, topic, partition, target, { reason }) }
+      : failure('INVALID_REPLICA_ASSIGNMENT', `No replica of ${name}:${index} can be removed now: ${risk}.`)
+  }
   if (replicas === null) {
     if (!isReassigning(partition))
       return failure('NO_REASSIGNMENT_IN_PROGRESS', 'No partition reassignment is in progress.')
     const change = cancelReassignment(partition, mayLead)
     return change === undefined
       ? failure('INVALID_REPLICA_ASSIGNMENT', dataLossMessage(name, partition, 'cancelled'))
-      : { value: record(change, 'reassignmentCancelled') }
+      : record(change, 'reassignmentCancelled')
   }
   const problem =
     replicaListProblem(image, replicas, partition.replicas) ??
@@ -119,7 +125,7 @@ function decideReassignment(
   const after: PartitionImage = { ...partition, ...begun, leader: begun.leader ?? partition.leader }
   const ended = completeReassignment(after, begun.isr, rules.minInSync(name), mayLead)
   const change = ended === undefined ? begun : { ...ended, leader: ended.leader ?? begun.leader }
-  return { value: isSame(partition, change) ? undefined : record(change, 'reassignment') }
+  return isSame(partition, change) ? { value: undefined } : record(change, 'reassignment')
 }
 
 function validateReplicationFactor(partition: PartitionImage, replicas: readonly NodeId[]): ItemError | undefined {

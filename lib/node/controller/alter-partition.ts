@@ -8,6 +8,7 @@ import { markReached } from '../../common/mark.ts'
 import type { MetadataImage, PartitionImage } from '../metadata/image.ts'
 import type { MetadataRecord } from '../metadata/records.ts'
 import { registeredBroker } from './brokers.ts'
+import { corruptionProblem } from './corrupt-replicas.ts'
 import { type Decision, type DecisionInputs, itemError } from './decision.ts'
 import { rulesWithVerdicts, type LeaderRules } from './leader-rules.ts'
 import { partitionChange } from './partition-change.ts'
@@ -38,12 +39,17 @@ export function alterPartition(
     seen.add(name)
     if (failed === undefined && topic !== undefined && current !== undefined) {
       const isr = change.isr.map(({ id }) => id)
-      const step = completeReassignment(
+      const completion = completeReassignment(
         current,
         isr,
         rules.minInSync(topic.name),
         (id) => rules.brokerState(id) === 'active',
       )
+      // The leader repeats a rejected change, so the reassignment completes after the repair.
+      const problem = completion && corruptionProblem(inputs.isCorrupt, topicId, current, completion)
+      if (problem !== undefined && isr.length > current.isr.length)
+        return { topicId, partition, failed: itemError('INELIGIBLE_REPLICA', problem) }
+      const step = problem === undefined ? completion : undefined
       if (step !== undefined) markReached('an ISR change advances a reassignment', brokerId)
       const { replicas, addingReplicas, removingReplicas } = step ?? current
       const cause = { reason: step === undefined ? 'leaderAsked' : 'reassignmentStep', because: brokerId } as const

@@ -19,7 +19,7 @@ export const maxElections = 1000
 /** Elects the preferred replicas of imbalanced brokers, provided that those replicas are active and in sync. */
 export function* balanceLeaders(
   image: MetadataImage,
-  { config, verdictsOf, demoted = [] }: DecisionInputs,
+  { config, verdictsOf, demoted = [], isCorrupt }: DecisionInputs,
 ): Steps<Decision<ControllerResponses['balanceLeaders']>> {
   const records: PartitionChangeRecord[] = []
   const allowed = config['leader.imbalance.per.broker.percentage'] / 100
@@ -39,6 +39,7 @@ export function* balanceLeaders(
       if (!partition.isr.includes(first) || rules.brokerState(first) !== 'active') continue
       if (rules.isInMaintenance(first) || demoted.includes(first) || hasComplaint(verdictsOf?.(first), partition.isr))
         continue
+      if (isCorrupt?.(first, topic.topicId, partition.partition) === true) continue
       if (records.length === maxElections) return { records, atomic: false, response: {} }
       records.push(partitionChange(rules, topic, partition, { leader: first }, { reason: 'balancing', because: first }))
       yield

@@ -6,6 +6,7 @@ import type { BrokerConfig } from '../../config/resolve.ts'
 import type { BrokerImage } from '../metadata/image.ts'
 import type { MetadataRecord } from '../metadata/records.ts'
 import type { VerdictsOf } from './broker-verdicts.ts'
+import type { IsCorrupt } from './corrupt-replicas.ts'
 import type { ItemError } from './item-error.ts'
 import type { ReportsOf } from './log-reports.ts'
 import type { SessionState } from './broker-sessions.ts'
@@ -24,6 +25,8 @@ export interface DecisionInputs {
   readonly verdictsOf?: VerdictsOf
   /** The brokers that must not lead because of a bad link. By default, there are none. */
   readonly demoted?: readonly NodeId[]
+  /** Whether a replica's log is known to be corrupt. By default, none is. */
+  readonly isCorrupt?: IsCorrupt
   /** The wall-clock time. The default is 0. */
   readonly now?: Timestamp
 }

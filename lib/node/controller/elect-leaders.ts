@@ -52,7 +52,7 @@ function elect(
   rules: LeaderRules,
   { topic: name, partition: index }: { readonly topic: string; readonly partition: number },
   election: ElectionType,
-  { reportsOf, verdictsOf, demoted = [] }: DecisionInputs,
+  { reportsOf, verdictsOf, demoted = [], isCorrupt }: DecisionInputs,
 ): ItemResult<MetadataRecord> {
   const topic = image.topicsByName.get(name)
   if (topic === undefined) return failure('UNKNOWN_TOPIC_OR_PARTITION', `No such topic as ${name}`)
@@ -68,6 +68,8 @@ function elect(
       return failure('PREFERRED_LEADER_NOT_AVAILABLE', 'The preferred leader was not available.')
     if (demoted.includes(first) || hasComplaint(verdictsOf?.(first), isr))
       return failure('PREFERRED_LEADER_NOT_AVAILABLE', 'The preferred leader is slow, or has a slow link to a replica.')
+    if (isCorrupt?.(first, topic.topicId, index) === true)
+      return failure('PREFERRED_LEADER_NOT_AVAILABLE', 'The log of the preferred leader is corrupt.')
     return {
       value: partitionChange(
         rules,

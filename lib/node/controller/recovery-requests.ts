@@ -1,5 +1,5 @@
 /** Requests to the active controller that recover partitions whose replicas may have lost records. */
-import { bool, call, list, message, sint32, sint64, text, type ValueOf } from '../../common/message.ts'
+import { bool, call, list, message, optional, sint32, sint64, text, type ValueOf } from '../../common/message.ts'
 import { failed } from './item-error.ts'
 
 const broker = { brokerId: [1, sint32], brokerEpoch: [2, sint64] } as const
@@ -13,6 +13,8 @@ const logReport = message({
   /** The latest leader epochs of the log, in ascending order. */
   epochs: [6, list(message({ epoch: [1, sint32], startOffset: [2, sint64] }))],
   isDamaged: [7, bool],
+  /** The unreadable offsets. Absent if the log is sound or has too many ranges, and in earlier releases. */
+  corrupt: [8, optional(message({ ranges: [1, list(message({ from: [1, sint64], to: [2, sint64] }))] }))],
 })
 
 /** The state of one replica's log. */
@@ -39,6 +41,8 @@ const resignation = message({
   partitionEpoch: [3, sint32],
   /** Whether the log still accepts appends, and only some of its batches are unreadable. */
   isWritable: [4, bool],
+  /** Whether the broker will save its readable records, and then copy the log again. Earlier releases save nothing. */
+  needsNewCopy: [5, bool],
 })
 
 /** A replica whose log is corrupt or offline. */

@@ -246,6 +246,8 @@ const decidedApis = {
       isDiskFull: [6, bool],
       /** Undefined unless the broker works around slow brokers. */
       verdicts: [20, optional(verdicts)],
+      /** Undefined unless the broker has logs that are known to be corrupt. */
+      corrupt: [25, optional(message({ logs: [1, list(message({ topicId: [1, text], partition: [2, sint32] }))] }))],
     },
     {
       isFenced: [1, bool],

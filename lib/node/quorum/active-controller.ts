@@ -25,6 +25,7 @@ import type { MetadataRecord } from '../metadata/records.ts'
 import type { PeerIdentity } from '../rpc/types.ts'
 import { ChangeQuotas } from '../quotas/change-quotas.ts'
 import { SessionMonitor } from './session-monitor.ts'
+import { CorruptReplicas } from '../controller/corrupt-replicas.ts'
 import { SlowLeaders } from './slow-leaders.ts'
 import type { AddressedChange, RequestOutcome } from './controller-codec.ts'
 import { LogComparisons } from './log-comparisons.ts'
@@ -75,6 +76,7 @@ export class ActiveController {
   readonly #quorumRequests: QuorumRequests
   readonly #versions: NodeVersions
   readonly #comparisons: LogComparisons
+  readonly #corruptReplicas = new CorruptReplicas()
   readonly #slowLeaders: SlowLeaders
   readonly #decisions: SerialJobs
   /** The requests about the registration of a broker that are waiting, or are being decided. */
@@ -245,6 +247,7 @@ export class ActiveController {
       session: (broker) => this.#sessions.state(broker),
       reportsOf: this.#comparisons.reportsOf,
       verdictsOf: this.#slowLeaders.verdictsOf(state.image),
+      isCorrupt: this.#corruptReplicas.has,
       demoted: this.#slowLeaders.demoted,
       now: this.#deps.clock.now(),
     }
@@ -268,6 +271,7 @@ export class ActiveController {
     this.#touchSession(request, response)
     if (request.kind === 'brokerHeartbeat') {
       this.#slowLeaders.received(request, image)
+      this.#corruptReplicas.set(request.brokerId, request.corrupt?.logs)
       const { highWatermark } = this.#deps.replica.status()
       response = { ...response, ...this.#grants.grant(request.brokerId, request.metadataEndOffset, highWatermark) }
     }

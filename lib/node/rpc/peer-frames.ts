@@ -39,6 +39,7 @@ const serviceNumbers: Readonly<Record<PeerService, number>> = {
   diagnostics: 9,
   relay: 10,
   applied: 11,
+  batches: 14,
 }
 const servicesByNumber = new Map(
   (Object.keys(serviceNumbers) as PeerService[]).map((service) => [serviceNumbers[service], service]),

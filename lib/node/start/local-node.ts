@@ -22,7 +22,8 @@ import { NodeMetrics } from './metrics/node-metrics.ts'
 import type { NodeOptions } from './types.ts'
 import type { NodeBudget } from './budget.ts'
 import { budgetMetrics } from './metrics/budget-metrics.ts'
-import type { Scrubber } from '../broker/recovery/scrubber.ts'
+import type { LogRepairs } from '../broker/corruption/log-repairs.ts'
+import type { Scrubber } from '../broker/corruption/scrubber.ts'
 import { scrubMetrics } from './metrics/scrub-metrics.ts'
 
 /** The components of the node that have started so far. */
@@ -39,6 +40,7 @@ export interface NodeParts {
   readonly lease?: LeaseWatch
   readonly broker?: NodeBroker
   readonly health?: HealthMonitor
+  readonly logRepairs?: Pick<LogRepairs, 'corrupt'>
   readonly scrubber?: Scrubber
   /** The endpoints at which this node serves clients. */
   readonly endpoints?: readonly Endpoint[]

@@ -32,6 +32,7 @@ export const describeStore = api(10009, 'DescribeStore', '0', '0+', {
         findings: int32('0+'),
         lastFinding: string('0+', { nullable: '0+' }),
         unrepairedLogs: int32('0+'),
+        firstUnrepaired: string('0+', { nullable: '0+', default: null, tag: 0 }),
       },
       { nullable: '0+', default: null, tag: 3 },
     ),

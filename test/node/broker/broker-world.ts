@@ -8,6 +8,7 @@ import { baseOffset, partitionLeaderEpoch } from '../../../lib/common/record-bat
 import { createBroker, type NodeBroker } from '../../../lib/node/broker/broker.ts'
 import type { LogConfig } from '../../../lib/node/broker/log-config.ts'
 import type { IsrResponse, IsrProposal, MetadataQuorum } from '../../../lib/node/broker/metadata-quorum.ts'
+import { isDispensable } from '../../../lib/node/broker/corruption/resignations.ts'
 import type { RecoveryQuorum } from '../../../lib/node/broker/recovery/recovery-quorum.ts'
 import type { MetadataRecord } from '../../../lib/node/metadata/records.ts'
 import { SimulatedClock } from '../../support/clock.ts'
@@ -49,7 +50,8 @@ export class World implements MemoryNetwork {
   readonly replicators = new Map<NodeId, MemoryReplicator>()
   /** All requested ISR changes. */
   readonly proposals: IsrProposal[] = []
-  /** All replica resignations. The controller ignores them. */
+  confirmsResignations = true
+  /** All replica resignations. The controller only confirms those of replicas that are out of sync already. */
   readonly resignations: { readonly id: NodeId; readonly isWritable: boolean }[] = []
   /** The brokers whose session has expired according to the clock, but which have not been notified yet. */
   readonly sessionsOver = new Set<NodeId>()
@@ -125,6 +127,7 @@ export class World implements MemoryNetwork {
         turns: new Turns(this.clock),
         logger: this.#options.logger ?? silent,
         onFailure: raise,
+        askForBatches: async (peer, payload) => this.brokers.get(peer).logRepairs.respond(payload),
         participation: this.#options.participation,
         askFollowers: async (to, payload) => {
           if (this.#cuts.has(`${id}>${to}`)) throw new Error('cut')
@@ -297,6 +300,8 @@ export class World implements MemoryNetwork {
       request: (request) => {
         if (request.kind === 'resignReplicas') {
           this.resignations.push(...request.replicas.map(({ isWritable }) => ({ id, isWritable })))
+          for (const replica of request.replicas)
+            if (this.confirmsResignations && isDispensable(this.partition(replica), id)) this.change(replica, {})
           return Promise.resolve({} as never)
         }
         return request.kind === 'challengeLeader' && !request.challenge.isCommitted

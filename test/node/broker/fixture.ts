@@ -166,6 +166,7 @@ export function loneDeps(clock: Clock, logs: LogStore): PartitionDeps {
   const nothing = (): void => undefined
   return {
     resignations: { add: nothing },
+    repairs: { add: nothing },
     resolveConflict: () => Promise.resolve('refetch'),
     controllerContact: { isLost: false },
     nodeId,

@@ -11,7 +11,6 @@ import { ProducerStates } from '../../../storage/state/producer-states.ts'
 import { defaultSegmentLimits, LogSegments, type SizeChange } from '../../../storage/log/log-segments.ts'
 import { TransactionIndex } from '../../../storage/state/transaction-index.ts'
 import {
-  type LogFault,
   type LogSegment,
   type LogSlice,
   type LogStore,
@@ -142,8 +141,13 @@ export class HeldLogs implements LogStore {
     return Promise.resolve()
   }
 
+  /** No batch can be replaced in place, so a repair ends with a new copy of the log. */
+  repairOf() {
+    return { replaceBatches: async () => undefined, acceptEnd: () => undefined, restoreState: async () => undefined }
+  }
+
   /** There is nothing to verify in memory. */
-  verify(): Promise<readonly LogFault[]> {
+  verify() {
     return Promise.resolve([])
   }
 
@@ -195,6 +199,7 @@ export class HeldLog implements PartitionLog {
   logEndOffset = 0
   storedEndOffset = 0
   isDamaged = false
+  corruptRanges = []
   /** Makes the next `open` and every read fail. */
   broken = false
   epochs = new LeaderEpochs()
@@ -372,6 +377,7 @@ export class HeldLog implements PartitionLog {
   async read(from: Offset, limits: ReadLimits): Promise<LogSlice> {
     this.#store.diskReads++
     await new Promise<void>((resolve) => setImmediate(resolve))
+    if (this.broken) this.corruptRanges = [{ from, to: from + 1 }]
     if (this.broken) throw new StorageError('corrupt', `a checksum is wrong at offset ${from}`)
     return this.#slice(from, limits)
   }
@@ -440,6 +446,7 @@ export class HeldLog implements PartitionLog {
   resetTo(offset: Offset): Promise<void> {
     if (this.#store.state === 'full') return Promise.reject(new StorageError('full', 'the disk is full'))
     this.isDamaged = false
+    this.corruptRanges = []
     this.epochs.truncateTo(0)
     this.#cutTo([], 0)
     this.logStartOffset = this.logEndOffset = this.storedEndOffset = this.cleanedTo = offset

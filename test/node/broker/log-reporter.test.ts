@@ -16,7 +16,7 @@ const epochs = Array.from({ length: 80 }, (_, epoch) => ({ epoch, startOffset: e
 function reporting({ leader = -1, replicas = [1, 2], role = 'idle', responseMs = 0, fails = false }) {
   const [clock, times, requests] = [new SimulatedClock(), [], []]
   const image = { leader, replicas }
-  const log = { epochs: { entries: epochs }, storedEndOffset: 90, isDamaged: false }
+  const log = { epochs: { entries: epochs }, storedEndOffset: 90, isDamaged: false, corruptRanges: [] }
   const replica = { topicPartition, role: { kind: role, leaderEpoch: 79 }, log, highWatermark: 85 }
   const request = async (report) => {
     times.push(clock.monotonic())
@@ -37,7 +37,14 @@ t.test('only idle replicas of replicated, leaderless partitions are reported, wi
     await clock.pass(200)
     const count = requests[0]?.logs[0]?.epochs.length ?? 8
     checkMatch(count, between(8, 64), 'number of epochs')
-    const log = { leaderEpoch: 79, logEndOffset: 90, highWatermark: 85, epochs: epochs.slice(-count), isDamaged: false }
+    const log = {
+      leaderEpoch: 79,
+      logEndOffset: 90,
+      highWatermark: 85,
+      epochs: epochs.slice(-count),
+      isDamaged: false,
+      corrupt: undefined,
+    }
     const logs = row.role === 'idle' ? [{ ...topicPartition, ...log }] : []
     const isDue = row.leader === -1 && row.replicas.length === 2
     deepStrictEqual(requests, isDue ? [{ kind: 'reportLogs', ...broker, logs }] : [])

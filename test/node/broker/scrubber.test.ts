@@ -1,11 +1,13 @@
 /** The scrubber on a real store, with a clock that jumps to each of its timers. */
 import t from 'tap'
-import { Scrubber } from '../../../lib/node/broker/recovery/scrubber.ts'
+import { Scrubber } from '../../../lib/node/broker/corruption/scrubber.ts'
 import { silentLogger } from '../../../lib/node/start/process/logger.ts'
 import { appendOne, openTestStore, partition, temporaryDirectory } from '../../storage/stores.ts'
 import { range } from '../../support/range.ts'
 
 const options = { bytesPerSecond: 10_000, intervalMs: 86_400_000 }
+/** Enough for several passes and the days between them. */
+const mostSteps = 5000
 
 async function open(directory: string, turns = { hasBacklog: false }) {
   const store = await openTestStore(directory)
@@ -15,8 +17,19 @@ async function open(directory: string, turns = { hasBacklog: false }) {
   const after = (delayMs, run) => ((timer = { delayMs, run }), onTimer(), { cancel() {} })
   const clock = { now: () => now, monotonic: () => now, after }
   const partitions = () => logs.map((log, index) => ({ topicPartition: partition(index), replica: { log } }))
-  const scrubber = new Scrubber(options, { logs: store.logs, partitions, clock, turns, logger: silentLogger })
-  const step = () => new Promise((resolve) => ((onTimer = resolve), (now += timer.delayMs), timer.run()))
+  const scrubber = new Scrubber(options, {
+    logs: store.logs,
+    partitions,
+    logRepairs: { corrupt: [] },
+    clock,
+    turns,
+    logger: silentLogger,
+  })
+  let steps = 0
+  const step = () => {
+    if (++steps > mostSteps) throw new Error(`the scrubber has not reached the expected state in ${mostSteps} steps`)
+    return new Promise((resolve) => ((onTimer = resolve), (now += timer.delayMs), timer.run()))
+  }
   /** Returns the bytes per second of the rest of the pass. */
   const finish = async (): Promise<number> => {
     const startedAt = now + timer.delayMs

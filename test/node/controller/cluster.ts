@@ -8,6 +8,7 @@ import type { Decision, DecisionInputs } from '../../../lib/node/controller/deci
 import type { ControllerResponse, DecidedRequest, TopicToCreate } from '../../../lib/node/controller/requests.ts'
 import type { SessionState } from '../../../lib/node/controller/broker-sessions.ts'
 import { initialFeatures } from '../../../lib/node/controller/features.ts'
+import { CorruptReplicas } from '../../../lib/node/controller/corrupt-replicas.ts'
 import { LogReports } from '../../../lib/node/controller/log-reports.ts'
 import { emptyImage, type MetadataImage, type PartitionImage } from '../../../lib/node/metadata/image.ts'
 import type { MetadataRecord, PartitionChangeRecord } from '../../../lib/node/metadata/records.ts'
@@ -62,6 +63,7 @@ export class Cluster {
 
   /** The current time, used when replica logs are compared. */
   nowMs = 0
+  readonly #corrupt = new CorruptReplicas()
   readonly #reports = new LogReports()
 
   /** The epoch of each broker is its index in the list. */
@@ -74,11 +76,19 @@ export class Cluster {
       config: configOf(settings),
       random: new CountingRandom(),
       session: ({ brokerId }) => this.sessions.get(brokerId) ?? 'connected',
+      isCorrupt: this.#corrupt.has,
       verdictsOf: (id) => this.verdicts.get(id),
       reportsOf: (image, topicPartition) => this.#reports.of(image, topicPartition, this.nowMs),
     }
     for (const { id, rack, fenced = false } of brokers) this.replay([brokerRecord(id, { rack, fenced })])
     if (features.length > 0) this.replay(features)
+  }
+
+  /** Makes exactly these brokers report partition 0 of a topic as corrupt. */
+  setCorrupt(topic: string, ids: readonly number[]): void {
+    const { topicId } = this.image.topicsByName.get(topic)
+    for (const id of this.image.brokers.keys())
+      this.#corrupt.set(id, ids.includes(id) ? [{ topicId, partition: 0 }] : [])
   }
 
   replayUnchecked(records: readonly MetadataRecord[]): void {

@@ -34,6 +34,19 @@ function threeBrokers(minInSync = 2, replicas = [1, 2, 3]) {
   return { cluster, report, challenge, restart }
 }
 
+t.test('a longer damaged log wins only if the other logs can repair it', async (t) => {
+  const damaged = (records, from, to) => ({ ...logOf(records, 0, true), corrupt: { ranges: [{ from, to }] } })
+  const longer = damaged([1, 2, 2, 2], 1, 3)
+  const winners = {
+    covered: rank(logOf([1, 2, 2]), longer)[0],
+    coveredByTwo: rank(logOf([1, 2]), longer, damaged([1, 2, 2], 0, 2))[0],
+    tooShort: rank(logOf([1, 2]), longer)[0],
+    diverged: rank(logOf([1, 1, 1]), longer)[0],
+    equallyLong: rank(longer, logOf([1, 2, 2, 2]))[0],
+  }
+  t.strictSame(winners, { covered: 2, coveredByTwo: 2, tooShort: 1, diverged: 1, equallyLong: 2 })
+})
+
 t.test('ranks logs by their last epoch, then by their length', (t) => {
   t.strictSame(rank(logOf([1, 1, 1, 1]), logOf([1, 2]), logOf([1, 2, 2])), [3, 2, 1])
   t.strictSame(rank(undefined, logOf([]), logOf([1])), [3, 2, 1], 'a replica without a report is last')

@@ -1,10 +1,21 @@
 /** A replica with a corrupt log resigns from the ISR, but only if a complete replica can lead. */
 import t from 'tap'
-import { Cluster, threeReplicas } from './cluster.ts'
+import { type Cluster, threeReplicas } from './cluster.ts'
 
-function resign(cluster: Cluster, brokerId: number, isWritable: boolean, epochsAgo = 0): string {
+function resign(
+  cluster: Cluster,
+  brokerId: number,
+  isWritable: boolean,
+  { epochsAgo = 0, needsNewCopy = true } = {},
+): string {
   const topicId = cluster.image.topicsByName.get('a')?.topicId ?? ''
-  const replica = { topicId, partition: 0, partitionEpoch: cluster.found('a').partitionEpoch - epochsAgo, isWritable }
+  const replica = {
+    topicId,
+    partition: 0,
+    partitionEpoch: cluster.found('a').partitionEpoch - epochsAgo,
+    isWritable,
+    needsNewCopy,
+  }
   const brokerEpoch = cluster.image.brokers.get(brokerId)?.brokerEpoch ?? -1
   cluster.do({ kind: 'resignReplicas', brokerId, brokerEpoch, replicas: [replica, replica] })
   return cluster.partition('a')
@@ -34,16 +45,18 @@ t.test(
   async (t) => {
     const cluster = threeReplicas()
     t.equal(resign(cluster, 1, true), '2 2,3/1,2,3')
-    t.equal(resign(cluster, 2, true), '2 2,3/1,2,3')
+    t.equal(resign(cluster, 2, true), '3 2,3/1,2,3', 'it only hands over leadership')
   },
 )
 
 t.test(
-  'a replica with a writable log may not leave the ISR on request if only one other replica is in sync',
+  'a leader that keeps its corrupt log stays in sync, and hands over only to a replica without known corruption',
   async (t) => {
-    const cluster = new Cluster([{ id: 1 }, { id: 2 }], { 'min.insync.replicas': '1' })
-    cluster.create([{ name: 'a', assignments: [{ partition: 0, replicas: [1, 2] }] }])
-    t.equal(resign(cluster, 1, true), '1 1,2/1,2')
+    const cluster = threeReplicas()
+    cluster.setCorrupt('a', [1, 2, 3])
+    t.equal(resign(cluster, 1, true, { needsNewCopy: false }), '1 1,2,3/1,2,3')
+    cluster.setCorrupt('a', [1, 2])
+    t.equal(resign(cluster, 1, true, { needsNewCopy: false }), '3 1,2,3/1,2,3')
   },
 )
 
@@ -55,6 +68,6 @@ t.test(
     const { partitionEpoch } = cluster.found('a')
     resign(cluster, 3, true)
     t.equal(cluster.found('a').partitionEpoch, partitionEpoch + 1)
-    t.equal(resign(cluster, 1, false, 1), '1 1,2/1,2,3')
+    t.equal(resign(cluster, 1, false, { epochsAgo: 1 }), '1 1,2/1,2,3')
   },
 )

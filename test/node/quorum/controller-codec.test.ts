@@ -100,6 +100,7 @@ const requests: { readonly [K in Kind]: () => Omit<Extract<ControllerRequest, { 
     brokerId: int(),
     brokerEpoch: long(),
     metadataEndOffset: long(),
+    corrupt: flag() ? undefined : { logs: [{ topicId: 'a', partition: 3 }] },
     verdicts: flag() ? undefined : { own: 'slow', slowPeers: list(int), goodPeers: list(int), recovered: list(int) },
     wantFence: flag(),
     wantShutDown: flag(),
@@ -136,6 +137,7 @@ const requests: { readonly [K in Kind]: () => Omit<Extract<ControllerRequest, { 
       highWatermark: long(),
       epochs: list(() => ({ epoch: int(), startOffset: long() })),
       isDamaged: flag(),
+      corrupt: flag() ? undefined : { ranges: [{ from: 3, to: 2 ** 40 }] },
     })),
   }),
   compareLogs: () => ({}),
@@ -151,7 +153,13 @@ const requests: { readonly [K in Kind]: () => Omit<Extract<ControllerRequest, { 
   resignReplicas: () => ({
     brokerId: 2,
     brokerEpoch: 17,
-    replicas: [true, false].map((isWritable) => ({ topicId: 'topic', partition: 3, partitionEpoch: 9, isWritable })),
+    replicas: [true, false].map((isWritable) => ({
+      topicId: 'topic',
+      partition: 3,
+      partitionEpoch: 9,
+      isWritable,
+      needsNewCopy: flag(),
+    })),
   }),
   challengeLeader: () => ({
     brokerId: int(),

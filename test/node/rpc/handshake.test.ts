@@ -51,6 +51,7 @@ t.test("the peer handshake's hello message carries the node's identity", (t) => 
       'diagnostics',
       'relay',
       'applied',
+      'batches',
     ],
     peer: {
       nodeId: 7,

@@ -68,6 +68,7 @@ export function hostedLog(stored: readonly Buffer[], format: 3 | 4 = 4) {
     stalls: { watch: (promise) => promise },
     scheduleReclaim: () => trace.note('reclaim'),
     sync: () => trace.call('sync', store),
+    findingsChanged: () => trace.note('findings'),
     markDirty: () => trace.note('dirty'),
     release: (_, pages) => trace.note(`release ${pages.flatMap(({ bases }) => bases).join()}`),
     newLogNumber: () => 2,

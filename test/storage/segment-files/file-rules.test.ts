@@ -259,7 +259,12 @@ const emptyIndex = await emptyPages()
 
 /** Verifies a log of three batches after `damage`, and returns the ranges of its faults. */
 async function verified(damage, duringRead = () => {}) {
-  const log = { state: new LogState(partition(1), 1, 0, emptyIndex), revision: 0, storedEndOffset: 3 }
+  const log = {
+    state: new LogState(partition(1), 1, 0, emptyIndex),
+    revision: 0,
+    storedEndOffset: 3,
+    recordFindings() {},
+  }
   const stored = range(3).map((base) => tinyBatch({ base }))
   for (const [position, batch] of stored.entries()) log.state.append(batch, position)
   damage(log, stored)

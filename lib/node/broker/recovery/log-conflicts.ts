@@ -64,8 +64,6 @@ export class LogConflicts {
       if (conflict.isCommitted) logger.error(fields, 'committed records lost in an unclean leader election')
       return 'truncate'
     }
-    // The high watermark of a damaged log is unreliable, and the entire log is fetched again anyway.
-    if (log.isDamaged) return 'truncate'
     const deposed = this.#deposed.get(replica)
     const hasLost = deposed?.leader === conflict.leader && deposed.from === conflict.from
     if (hasLost && deposed.leaderEpoch === conflict.leaderEpoch) return 'refetch'

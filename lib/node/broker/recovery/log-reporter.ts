@@ -21,6 +21,7 @@ const delayMs: Millis = 50
  */
 const repeatMs: Millis = 1000
 const maxEpochs = 32
+const maxRanges = 64
 
 /** Sends the log reports of one broker. */
 export class LogReporter {
@@ -63,7 +64,17 @@ export class LogReporter {
       const { topicPartition, role, log, highWatermark } = replica
       const epochs = log.epochs.entries.slice(-maxEpochs).map(({ epoch, startOffset }) => ({ epoch, startOffset }))
       const { storedEndOffset: logEndOffset, isDamaged } = log
-      return { ...topicPartition, leaderEpoch: role.leaderEpoch, logEndOffset, highWatermark, epochs, isDamaged }
+      const ranges = log.corruptRanges.map(({ from, to }) => ({ from, to }))
+      const corrupt = ranges.length > maxRanges || (ranges.length === 0 && !isDamaged) ? undefined : { ranges }
+      return {
+        ...topicPartition,
+        leaderEpoch: role.leaderEpoch,
+        logEndOffset,
+        highWatermark,
+        epochs,
+        isDamaged,
+        corrupt,
+      }
     })
     this.#isSending = true
     try {

@@ -23,6 +23,17 @@ export function conflictTopicOf(logId: TopicId): TopicId | undefined {
   return logId.includes(separator) ? logId.slice(0, logId.indexOf(separator)) : undefined
 }
 
+/** Returns the id of the spare log (corruption/spare-logs.ts) that a repair saves in a partition epoch. */
+export function spareLogId(topicId: TopicId, partitionEpoch: number): TopicId {
+  return `${topicId}${separator}repair-${partitionEpoch}`
+}
+
+/** Returns the partition epoch in the id of a spare log, or undefined for any other log. */
+export function sparePartitionEpoch(logId: TopicId): number | undefined {
+  const [kind, partitionEpoch] = logId.split(separator)[1]?.split('-') ?? []
+  return kind === 'repair' ? Number(partitionEpoch) : undefined
+}
+
 /**
  * Copies the records starting at `from` to a new quarantined log, and flushes it. A copy that was interrupted is
  * continued. Throws StorageError.

@@ -1,6 +1,6 @@
 /** Finds the quarantined logs in a node's store. */
 import type { NodeId, Offset, Timestamp, TopicPartition } from '../../../common/ids.ts'
-import { conflictTopicOf, metadataLogName } from './quarantine.ts'
+import { conflictTopicOf, metadataLogName, sparePartitionEpoch } from './quarantine.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 import type { LogStore } from '../../../../storage/types.ts'
 
@@ -8,8 +8,9 @@ import type { LogStore } from '../../../../storage/types.ts'
  * Why a log is quarantined. `unknownTopic`: the metadata has no such topic. `notAssigned`: the metadata does not assign
  * the partition to this node. `conflict`: the leader has committed other records at the same offsets.
  * `metadata`: the node's own metadata log, from a history that a restore has discarded.
+ * `repair`: the readable records of a corrupt log that is being copied again.
  */
-export type QuarantineReason = 'unknownTopic' | 'notAssigned' | 'conflict' | 'metadata'
+export type QuarantineReason = 'unknownTopic' | 'notAssigned' | 'conflict' | 'metadata' | 'repair'
 
 /** A log that the node keeps, but does not serve. */
 export interface QuarantinedLog {
@@ -44,10 +45,11 @@ export async function quarantinedLogs(
     const conflictTopic = conflictTopicOf(topicPartition.topicId)
     const topic = topicOf(topicPartition)
     const reason = conflictTopic !== undefined ? 'conflict' : topic === undefined ? 'unknownTopic' : 'notAssigned'
+    const isSpare = sparePartitionEpoch(topicPartition.topicId) !== undefined
     quarantined.push({
       topicPartition,
       topic: topic?.name ?? null,
-      reason: conflictTopic === metadataLogName ? 'metadata' : reason,
+      reason: conflictTopic === metadataLogName ? 'metadata' : isSpare ? 'repair' : reason,
       startOffset: logStartOffset,
       endOffset: storedEndOffset,
       sizeBytes,

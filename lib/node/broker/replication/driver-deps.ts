@@ -32,7 +32,7 @@ export interface ReplicaOwner {
   appended(endOffset: Offset, bytes: number): void
   /** Called when the log can no longer be used. */
   offline(error: unknown): void
-  /** Logs an error once for each `message`, and makes the replica resign if its log is corrupt. */
+  /** Logs an error once for each `message`, and starts a repair if the log is corrupt. */
   report(error: Error, message: string): void
 }
 

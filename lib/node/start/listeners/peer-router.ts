@@ -19,7 +19,7 @@ export interface ReplicaHandlers extends ConnectionListener {
 /** Handles requests about transactions, share groups, leadership, repairs and applied changes from other brokers. */
 export type CoordinatorHandlers = Readonly<
   Record<
-    'transaction' | 'share' | 'leadership' | 'repair' | 'applied',
+    'transaction' | 'share' | 'leadership' | 'repair' | 'batches' | 'applied',
     (payload: Payload, from: NodeId) => Promise<Payload>
   >
 >
@@ -77,6 +77,7 @@ export class PeerRouter implements PeerHandlers {
       case 'share':
       case 'leadership':
       case 'repair':
+      case 'batches':
       case 'applied':
         return (
           this.#coordinators?.[service](payload, from.nodeId) ??

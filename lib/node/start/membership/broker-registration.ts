@@ -4,7 +4,7 @@
  */
 import { delay } from '../../../io/delay.ts'
 import { ApiError, isRetriable } from '../../../common/errors.ts'
-import type { BrokerEpoch, DirectoryId, Millis, NodeId, Uuid } from '../../../common/ids.ts'
+import type { BrokerEpoch, DirectoryId, Millis, NodeId, Uuid, TopicPartition } from '../../../common/ids.ts'
 import type { Clock, Logger, Timer } from '../../../common/deps.ts'
 import { markReached } from '../../../common/mark.ts'
 import type { Verdicts } from '../../controller/broker-verdicts.ts'
@@ -40,6 +40,7 @@ export interface RegistrationDeps {
   /** Whether a write to the partition logs or to the metadata log is stalled. */
   readonly isDiskStalled: () => boolean
   readonly verdicts?: () => Verdicts | undefined
+  readonly corruptLogs?: () => readonly TopicPartition[]
   readonly directoryCheck: Pick<DirectoryCheck, 'isOutdated' | 'registered' | 'isOwnRun'>
   readonly clock: Clock
   readonly logger: Logger
@@ -246,6 +247,7 @@ export class BrokerRegistration {
     const isDiskFull = this.#isDiskFull
     const sentAt = clock.monotonic()
     const verdicts = this.#deps.verdicts?.()
+    const logs = this.#deps.corruptLogs?.() ?? []
     this.#hasNews = false
     // The controller moves the leaderships as soon as it gets this report.
     if (isDiskFull) lease.diskReported('unwritable')
@@ -260,6 +262,7 @@ export class BrokerRegistration {
           wantShutDown: intent !== 'stay',
           isDiskFull,
           verdicts,
+          corrupt: logs.length === 0 ? undefined : { logs },
         },
         timeoutMs,
       )

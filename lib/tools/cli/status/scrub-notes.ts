@@ -18,8 +18,8 @@ export function scrubNotes(stores: readonly StoreEntry[]): readonly string[] {
         ? []
         : `The scrubber of node ${broker} has found ${plural(findings, 'corrupt log')}, most recently ${lastFinding}. ` +
           (unrepairedLogs === 0
-            ? 'No corrupt copy is left, but check the disk.'
-            : `The repair of ${plural(unrepairedLogs, 'log')} needs two other in-sync replicas.`),
+            ? 'That node has no known corruption any more, but check its disk.'
+            : `${plural(unrepairedLogs, 'log is', 'logs are')} not repaired yet.`),
     ),
   ]
 }

@@ -6,7 +6,7 @@ import { ApiError } from '../../../../lib/common/errors.ts'
 import { generationSize } from '../../../../lib/common/generations.ts'
 import { LogConflicts } from '../../../../lib/node/broker/recovery/log-conflicts.ts'
 import { quarantinedLogs } from '../../../../lib/node/broker/recovery/quarantined-logs.ts'
-import { Resignations } from '../../../../lib/node/broker/recovery/resignations.ts'
+import { Resignations } from '../../../../lib/node/broker/corruption/resignations.ts'
 import { TruncationGuard } from '../../../../lib/node/broker/recovery/truncation-guard.ts'
 import { IncomingStreams } from '../../../../lib/node/broker/replication/incoming-streams.ts'
 import { decodeAcks, encodePushHeader, noHandle } from '../../../../lib/node/broker/replication/stream-frames.ts'
@@ -311,7 +311,7 @@ t.test(
 )
 
 /** Resolves a conflict at offset 2. `quarantined` has the offsets whose copies were flushed before the resolution. */
-async function resolved({ uncleanEpoch = 0, isDamaged, challenged, readError, ...conflict }) {
+async function resolved({ uncleanEpoch = 0, challenged, readError, ...conflict }) {
   const [copied, outcome] = [[], { challenges: false, quarantined: [] }]
   const election = { type: 'partitionChange', ...topicPartition, leader: 2, election: 'unclean' }
   const quorum = {
@@ -334,7 +334,7 @@ async function resolved({ uncleanEpoch = 0, isDamaged, challenged, readError, ..
     if (offset === 3 && readError !== undefined) throw readError
     return { batches: [Buffer.of(offset)] }
   }
-  const replica = { topicPartition, log: { ...fourRecords(), isDamaged, read } }
+  const replica = { topicPartition, log: { ...fourRecords(), read } }
   const { resolve } = new LogConflicts({ ...broker, quorum, logs, logger })
   const resolution = await resolve(replica, { leader: 2, leaderEpoch: 3, from: 2, ...conflict })
   return { ...outcome, resolution }
@@ -344,13 +344,12 @@ const discards = { challenges: false, quarantined: [], resolution: 'truncate' }
 const quarantines = { ...discards, quarantined: [2, 3] }
 const keeps = { ...discards, resolution: 'refetch' }
 
-t.test('committed records are discarded only after a later unclean election, or from a damaged log', async (t) => {
+t.test('committed records are discarded only after a later unclean election', async (t) => {
   const challenges = { ...keeps, challenges: true }
   const cases = {
     committed: [{}, quarantines],
     uncommitted: [{ isCommitted: false }, discards],
     uncommittedOfOtherHistory: [{ isCommitted: false, isOtherHistory: true }, discards],
-    damaged: [{ isDamaged: true, isOtherHistory: true, replaceableIn: 5 }, discards],
     laterUncleanElection: [{ uncleanEpoch: 2, replaceableIn: 5 }, discards],
     uncleanElectionOfOwnEpoch: [{ uncleanEpoch: 1 }, quarantines],
     uncleanElectionInOtherHistory: [{ uncleanEpoch: 2, isOtherHistory: true, replaceableIn: 5 }, quarantines],
@@ -386,6 +385,7 @@ t.test('every log that is not assigned to the node is listed as quarantined, wit
     ['a', 1, 'orders', 'notAssigned', 9],
     ['a', 2, 'orders', 'notAssigned', 9],
     ['a~2-4', 0, 'orders', 'conflict', -1],
+    ['a~repair-7', 0, 'orders', 'repair', -1],
     ['b', 0, null, 'unknownTopic', -1],
     ['b~2-4', 1, null, 'conflict', 9],
     ['metadata~1', 0, null, 'metadata', -1],
@@ -404,18 +404,24 @@ t.test('every log that is not assigned to the node is listed as quarantined, wit
   t.strictSame(await quarantinedLogs({ partitions, open }, 1, image), expected)
 })
 
-t.test('a defective replica resigns, unless it is the only one, or is offline and already dispensable', async (t) => {
+t.test('a defective replica resigns if it obstructs its partition, or needs a new copy of its log', async (t) => {
   const dispensable = { replicas: [0, 1], leader: 0, isr: [0], elr: [], partitionEpoch: 5 }
   const needed = [{ leader: -1 }, { leader: 1 }, { isr: [0, 1] }, { elr: [1] }].map((it) => ({ ...dispensable, ...it }))
   const images = [undefined, { ...dispensable, replicas: [1], leader: 1 }, dispensable, ...needed]
-  const choices = { image: images, defect: [undefined, 'unreadable', 'damaged', 'offline'] }
-  await checkCombinations(t, choices, async ({ image, defect }) => {
+  const choices = {
+    image: images,
+    defect: [undefined, 'unreadable', 'damaged', 'offline'],
+    repairStage: [undefined, 'stuck', 'needsNewCopy'],
+  }
+  await checkCombinations(t, choices, async ({ image, defect, repairStage }) => {
     const [clock, requests] = [new SimulatedClock(), []]
     const quorum = { request: async (request) => requests.push(request) }
-    new Resignations({ ...broker, quorum, clock, logger }).add({ topicPartition, image, defect })
+    new Resignations({ ...broker, quorum, clock, logger }).add({ topicPartition, image, defect, repairStage })
     await clock.pass(0)
-    const resigns = defect !== undefined && (needed.includes(image) || (image === dispensable && defect !== 'offline'))
-    const replicas = [{ ...topicPartition, partitionEpoch: 5, isWritable: defect === 'unreadable' }]
+    const [isWritable, needsNewCopy] = [defect === 'unreadable', repairStage === 'needsNewCopy']
+    const obstructing = isWritable ? (repairStage === 'stuck' ? [needed[1]] : []) : needed
+    const resigns = defect !== undefined && (needsNewCopy ? [dispensable, ...needed] : obstructing).includes(image)
+    const replicas = [{ ...topicPartition, partitionEpoch: 5, isWritable, needsNewCopy }]
     deepStrictEqual(requests, resigns ? [{ kind: 'resignReplicas', ...broker, replicas }] : [])
   })
 })

@@ -6,23 +6,31 @@ import { watched } from '../fixture.ts'
 import { advance } from '../groups/groups-world.ts'
 import type { HeldLogs } from '../held-logs.ts'
 
-t.test('a leader that reads a corrupt batch resigns, and copies the log once another replica leads', async (t) => {
-  const w = await world(3)
-  const topic = await w.topic('a')
-  for (let i = 0; i < 2; i++) await w.produce(1, topic, batchOf(1))
-  const log = w.log(1, topic)
-  log.broken = true
-  t.equal((await w.fetch(1, topic, 0)).error, 'KAFKA_STORAGE_ERROR')
-  await advance(w, 100)
-  t.strictSame(w.resignations, [{ id: 1, isWritable: true }])
-  log.broken = false
-  log.batches.shift()
-  w.lead(topic, 2, { isr: [2, 3] })
-  await advance(w, 3000)
-  t.strictSame(contents(w, 1, topic), contents(w, 2, topic))
-  t.strictSame(w.partition(topic).isr.toSorted(), [1, 2, 3])
-  t.equal(w.resignations.length, 1, 'the repaired replica does not resign again')
-})
+t.test(
+  'a leader that cannot replace a corrupt batch resigns, and copies the log once another replica leads',
+  async (t) => {
+    const w = await world(3)
+    const topic = await w.topic('a')
+    for (let i = 0; i < 2; i++) await w.produce(1, topic, batchOf(1))
+    const log = w.log(1, topic)
+    log.broken = true
+    t.equal((await w.fetch(1, topic, 0)).error, 'KAFKA_STORAGE_ERROR')
+    await advance(w, 1500)
+    t.strictSame(w.resignations, [{ id: 1, isWritable: true }])
+    log.broken = false
+    log.batches.shift()
+    w.lead(topic, 2, { isr: [2, 3] })
+    await advance(w, 20_000)
+    w.change(topic, { isr: [2, 3] })
+    await advance(w, 3000)
+    t.strictSame(contents(w, 1, topic), contents(w, 2, topic))
+    t.strictSame(w.partition(topic).isr.toSorted(), [1, 2, 3])
+    t.strictSame(w.logs.get(1).partitions(), [topic], 'the spare log is deleted')
+    w.resignations.length = 0
+    await advance(w, 3000)
+    t.equal(w.resignations.length, 0, 'the repaired replica does not resign again')
+  },
+)
 
 t.test('a corrupt follower keeps its log until a new partition epoch shows that it is outside the ISR', async (t) => {
   const w = await world(3)
@@ -33,17 +41,21 @@ t.test('a corrupt follower keeps its log until a new partition epoch shows that 
   w.change(topic, { isr: [1, 2] })
   w.log(3, topic).broken = true
   t.equal((await w.fetch(3, topic, 0)).error, 'KAFKA_STORAGE_ERROR')
+  w.log(3, topic).broken = false
+  w.confirmsResignations = false
+  await advance(w, 5000)
   // Unfencing reapplies the same partition epoch, in which the leader may already be adding node 3 to the ISR.
   w.unfence(3)
   await advance(w, 100)
   t.equal(w.log(3, topic).logEndOffset, 1)
-  w.cut(1, 2)
-  w.change(topic, { isr: [1] })
-  await settled()
-  t.equal(w.log(3, topic).logEndOffset, 1, 'a single other copy is not enough')
   w.change(topic, { isr: [1, 2] })
-  await settled()
-  t.equal(w.log(3, topic).logEndOffset, 0)
+  await advance(w, 5000)
+  const disk = w.logs.get(3)
+  t.strictSame(
+    disk.partitions().map((id) => disk.log(id).logEndOffset),
+    [0, 1],
+    'a spare log has the record',
+  )
 })
 
 t.test('a replica whose log cannot be opened keeps asking to leave the ISR until it is removed', async (t) => {

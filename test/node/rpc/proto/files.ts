@@ -7,6 +7,7 @@ import { raftCodec } from '../../../../lib/node/quorum/raft-codec.ts'
 import { entryCodec } from '../../../../lib/node/quorum/record-codec.ts'
 import { helloCodec, refusalCodec, rejectionCodec } from '../../../../lib/node/rpc/handshake.ts'
 import { introductionCodec } from '../../../../lib/node/rpc/introduction.ts'
+import * as batches from '../../../../lib/node/broker/corruption/batch-copies.ts'
 import * as repair from '../../../../lib/node/broker/repair/repair-queries.ts'
 import { appliedCodec } from '../../../../lib/node/start/membership/change-barrier.ts'
 import * as relay from '../../../../lib/node/start/relay/relay-codec.ts'
@@ -64,6 +65,10 @@ export const protoFiles = [
   file('applied', 'The request with which a broker waits until a peer has applied a change.', {
     Request: appliedCodec,
     Response: appliedCodec,
+  }),
+  file('batches', 'The request with which a replica copies corrupt batches from another replica.', {
+    Request: batches.requestCodec,
+    Response: batches.responseCodec,
   }),
   file('repair', 'The questions to partition leaders after a quorum recovery.', {
     Request: repair.requestCodec,

@@ -1,24 +1,31 @@
 /**
  * Notifies the controller of replicas whose logs are damaged or offline, so that they leave the ISR and other replicas
- * lead. A damaged log is then emptied and copied from the leader.
+ * lead. A replica with unreadable batches resigns only if they cannot be replaced (log-repairs.ts).
  */
 import { ApiError } from '../../../common/errors.ts'
 import type { BrokerEpoch, Millis, NodeId, TopicPartition } from '../../../common/ids.ts'
 import type { Clock, Logger, Timer } from '../../../common/deps.ts'
 import type { PartitionImage } from '../../metadata/image.ts'
-import type { RecoveryQuorum } from './recovery-quorum.ts'
+import type { RecoveryQuorum } from '../recovery/recovery-quorum.ts'
 
 /**
  * The defect of a replica's log. `unreadable`: a batch is corrupt, but appends work. `damaged`: the log rejects appends
- * or is offline, and emptying it repairs it. `offline`: the log stays unusable until the node restarts.
+ * or is offline until it is repaired. `offline`: the log stays unusable until the node restarts.
  */
 export type LogDefect = 'unreadable' | 'damaged' | 'offline'
+
+/**
+ * The stages of a repair that has found no copy of a corrupt batch. `stuck`: it keeps trying. `needsNewCopy`: it waits
+ * until the partition can do without the log. `suspended`: the replica is offline, and its log is being emptied.
+ */
+export type RepairStage = 'stuck' | 'needsNewCopy' | 'suspended'
 
 /** A replica that may have a defect. */
 export interface DefectiveReplica {
   readonly topicPartition: TopicPartition
   readonly image: PartitionImage | undefined
   readonly defect: LogDefect | undefined
+  readonly repairStage: RepairStage | undefined
 }
 
 /** Dependencies of `Resignations`. */
@@ -66,10 +73,14 @@ export class Resignations {
   async #resign(): Promise<void> {
     const { brokerId, brokerEpoch, quorum, clock, logger } = this.#deps
     for (const replica of this.#replicas) if (replica.defect === undefined) this.#replicas.delete(replica)
-    const replicas = [...this.#replicas].flatMap(({ topicPartition, image, defect }) => {
+    const replicas = [...this.#replicas].flatMap(({ topicPartition, image, defect, repairStage }) => {
       if (image === undefined || image.replicas.length === 1) return []
-      if (defect === 'offline' && isDispensable(image, brokerId)) return []
-      return { ...topicPartition, partitionEpoch: image.partitionEpoch, isWritable: defect === 'unreadable' }
+      const [isWritable, needsNewCopy] = [defect === 'unreadable', repairStage === 'needsNewCopy']
+      const isObstacle = isWritable
+        ? repairStage === 'stuck' && image.leader === brokerId
+        : !isDispensable(image, brokerId)
+      if (!isObstacle && !needsNewCopy) return []
+      return { ...topicPartition, partitionEpoch: image.partitionEpoch, isWritable, needsNewCopy }
     })
     try {
       if (replicas.length > 0) await quorum.request({ kind: 'resignReplicas', brokerId, brokerEpoch, replicas })

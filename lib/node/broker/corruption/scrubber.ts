@@ -2,7 +2,8 @@
  * Verifies all stored batches in the background. Consumers rarely read a follower's copy, so corruption would otherwise
  * stay unnoticed until that copy is needed. A finding starts the same repair as a failed read.
  */
-import { type LogStore, type ScrubProgress, StorageError } from '../../../../storage/types.ts'
+import type { ScrubProgress } from '../../../../storage/corruption.ts'
+import type { LogStore } from '../../../../storage/types.ts'
 import type { Clock, Logger, Timer } from '../../../common/deps.ts'
 import type { ScrubFacts } from '../../../common/health/facts.ts'
 import { type Millis, type Offset, partitionKey } from '../../../common/ids.ts'
@@ -16,11 +17,12 @@ export interface ScrubOptions {
   readonly intervalMs: Millis
 }
 
-type Replica = Pick<Partition, 'name' | 'topicPartition' | 'defect' | 'replica' | 'report'>
+type Replica = Pick<Partition, 'name' | 'topicPartition' | 'defect' | 'replica'>
 
 interface ScrubberDeps {
   readonly logs: Pick<LogStore, 'state' | 'verifyFrom' | 'scrubProgress' | 'saveScrubProgress'>
   readonly partitions: () => Iterable<Replica>
+  readonly logRepairs: { readonly corrupt: readonly Partition[] }
   readonly clock: Clock
   readonly turns: Pick<Turns, 'hasBacklog'>
   readonly logger: Logger
@@ -57,14 +59,14 @@ export class Scrubber {
 
   describe(): ScrubFacts {
     const { completedAt } = this.#progress
+    const { corrupt } = this.#deps.logRepairs
     return {
       lastPassAgeMs: completedAt === null ? null : Math.max(0, this.#deps.clock.now() - completedAt),
       verifiedBytes: this.#verifiedBytes,
       findings: this.#findings,
       lastFinding: this.#lastFinding,
-      unrepairedLogs: [...this.#deps.partitions()].filter(
-        ({ defect }) => defect === 'damaged' || defect === 'unreadable',
-      ).length,
+      unrepairedLogs: corrupt.length,
+      firstUnrepaired: corrupt[0] === undefined ? null : describeCorruption(corrupt[0]),
     }
   }
 
@@ -123,15 +125,21 @@ export class Scrubber {
   }
 
   async #verify(partition: Replica, from: Offset): Promise<{ readonly bytes: number; readonly endOffset: Offset }> {
-    // A repair replaces the whole log, so one finding is enough.
-    if (partition.defect !== undefined) return { bytes: 0, endOffset: Infinity }
+    const isKnown = partition.defect !== undefined
     const verified = await this.#deps.logs.verifyFrom(partition.topicPartition, from)
     this.#verifiedBytes += verified.bytes
     const [first] = verified.faults
-    if (first === undefined || this.#isClosed) return verified
+    if (first === undefined || isKnown || this.#isClosed) return verified
     this.#findings++
     this.#lastFinding = `${partition.name} at offset ${first.from}: ${first.fault}`
-    partition.report(new StorageError('corrupt', this.#lastFinding), 'the scrubber has found a corrupt batch')
     return verified
   }
+}
+
+function describeCorruption({ name, log }: Partition): string {
+  const [range] = log.corruptRanges
+  if (range === undefined) return name
+  return range.to > log.logEndOffset
+    ? `${name} from offset ${range.from}`
+    : `${name} at offsets ${range.from} to ${range.to - 1}`
 }
