@@ -36,6 +36,7 @@ const holds = {
   'restored-snapshot': [1000, 25_000],
   'damaged-disk': [1000, 12_000],
   'rotting-disk': [2000, 16_000],
+  'corrupt-replicas': [10, 20],
   reassignment: [1000, 20_000],
   'returning-replica': [10_000, 25_000],
   'new-leaders': [10, 20],
@@ -45,8 +46,10 @@ const holds = {
 /** A kind of temporary fault. */
 export type FaultKind = keyof typeof holds
 
-/** `lost-leader` needs a topic that allows unclean elections, so only rare-plan.ts draws it. */
-const faultKinds = Object.keys(holds).filter((kind) => kind !== 'lost-leader') as readonly FaultKind[]
+/** `lost-leader` and `corrupt-replicas` need their own conditions, so only the extensions of a plan draw them. */
+const faultKinds = Object.keys(holds).filter(
+  (kind) => kind !== 'lost-leader' && kind !== 'corrupt-replicas',
+) as readonly FaultKind[]
 
 /** One fault in a schedule. */
 export interface PlannedFault {
@@ -75,7 +78,7 @@ export interface FaultLimits {
 }
 
 /** Faults that lose flushed data. */
-const lossyKinds: ReadonlySet<FaultKind> = new Set([
+export const lossyKinds: ReadonlySet<FaultKind> = new Set([
   'replaced-disk',
   'wiped-disk',
   'restored-backup',
@@ -209,6 +212,7 @@ const commonKinds: ReadonlySet<FaultKind> = new Set([
   'rolling-restart',
   'slow-clients',
   'lost-leader',
+  'corrupt-replicas',
 ])
 
 /** Describes a fault for the trace. */

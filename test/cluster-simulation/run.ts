@@ -62,6 +62,7 @@ import { playWrongDisk } from './wrong-disks/scenario.ts'
 import { Causes } from './world/causes.ts'
 import { currentWorld, World } from './world/world.ts'
 import { simulatedPace } from './pace.ts'
+import { withCorruption } from './corruption/fault.ts'
 import { corruptionPlan, playCorruption } from './corruption/scenario.ts'
 import { outagePlan, playOutages } from './restores/outages.ts'
 
@@ -242,7 +243,10 @@ function planOf(choice: Seeded, { wrongDisk, restores, outages, corruption, part
   if (restores === true) return restorePlan(drawn, choice)
   if (wrongDisk !== undefined) return { ...quietPlan(drawn, wrongDisk.flushes), mayFork: wrongDisk.disk === 'snapshot' }
   // An earlier release has no marks, and the probes cannot lose its messages.
-  const plan = partial === undefined && earlier === undefined ? withRareHistories(drawn, choice.seed) : drawn
+  const plan =
+    partial === undefined && earlier === undefined
+      ? withCorruption(withRareHistories(drawn, choice.seed), choice.seed)
+      : drawn
   const configs = {
     ...plan.configs,
     ...(plan.jobs.some((job) => job === 'permissions' || job === 'administration') && securityConfigs),

@@ -2,6 +2,7 @@
 import type { Millis } from '../../../lib/common/ids.ts'
 import type { SimulatedNode } from '../cluster.ts'
 import { describeFault, type FaultKind, type PlannedFault } from '../planned-fault.ts'
+import { corruptReplicas } from '../corruption/fault.ts'
 import { diskFaults } from './disks.ts'
 import { linkFaults } from './links.ts'
 import { operatorFaults } from './operations.ts'
@@ -12,6 +13,7 @@ const injectors: Readonly<Record<FaultKind, Injector>> = {
   ...processFaults,
   ...linkFaults,
   ...diskFaults,
+  'corrupt-replicas': corruptReplicas,
   ...operatorFaults,
 }
 
