@@ -42,7 +42,7 @@ export type CopiesOf = (wanted: WantedRange) => AsyncIterable<readonly Buffer[]>
 
 /** The steps that repair a log in place. None of them removes a readable record. They reject with a StorageError. */
 export interface LogRepair {
-  /** Verifies the corrupt ranges again, and replaces them as far as `copiesOf` yields batches that are proven to fit. */
+  /** Verifies the corrupt ranges again, and replaces them as far as `copiesOf` yields batches that provably fit. */
   replaceBatches(copiesOf: CopiesOf): Promise<void>
   /** Makes a log that may have lost its last batches an ordinary, shorter log. */
   acceptEnd(): void

@@ -1,6 +1,6 @@
 /**
- * Ends the repair of a damaged log. Its producers, transactions, epochs and sizes were derived without the lost batches,
- * so they are derived again from all batches, as on a new replica.
+ * Ends the repair of a damaged log. Its producers, transactions, epochs and sizes were derived without the lost
+ * batches, so they are derived again from all batches, as on a new replica.
  */
 import { releaseAll } from '../../lib/common/buffer-pool.ts'
 import type { Offset } from '../../lib/common/ids.ts'

@@ -3,6 +3,7 @@
  * that detected a bug last time is only the first candidate.
  */
 import { seeded } from '../support/seed.ts'
+import { withCorruption } from './corruption/fault.ts'
 import { drawPlan, type JobName, type Plan } from './plan.ts'
 import type { FaultKind } from './planned-fault.ts'
 import { withRareHistories } from './rare-plan.ts'
@@ -47,7 +48,7 @@ const needs: Readonly<Record<string, readonly Need[]>> = {
   'commit-keeps-old-time': [job('expiring offsets')],
   'compaction-past-open-transactions': [job('ledger')],
   'cut-before-markers': [job('backup cuts')],
-  'damaged-left-out': [smallCache, faults(1, 'rotting-disk')],
+  'damaged-left-out': [smallCache, faults(1, 'rotting-disk', 'corrupt-replicas')],
   'doubtful-broker-serves': [replicated, faults(1, 'pause', 'deposed-leader')],
   'duplicate-acknowledged-at-once': [replicated],
   'expansion-retried-for-new-process': [lossAtExpansion],
@@ -91,7 +92,8 @@ export const restoreBugs: readonly string[] = ['leader-epochs-compared-by-number
 export const ordinarySeeds = 150
 
 /** Returns the plan of a seed outside the scenarios. */
-export const ordinaryPlan = (seed: number): Plan => withRareHistories(drawPlan(seeded(seed)), seed)
+export const ordinaryPlan = (seed: number): Plan =>
+  withCorruption(withRareHistories(drawPlan(seeded(seed)), seed), seed)
 
 /** A seed that detects a bug, and the failure that it reports. */
 export interface Sighting {

@@ -181,12 +181,7 @@ export interface NodeBroker extends Broker {
 export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Promise<NodeBroker> {
   const { quorum, logs, clock, logger } = deps
   const agingClock = deps.agingClock ?? agingBy(clock)
-  const contact = leadershipChecks(
-    options,
-    deps,
-    () => replicas,
-    () => coordinators,
-  )
+  const contact = leadershipChecks(options, deps, { replicas: () => replicas, coordinators: () => coordinators })
   const shared = replicaDeps(options, deps, contact, (topicPartition) => replicas.get(topicPartition))
   const replicas: LocalReplicas = localReplicas(options, deps, shared)
   const reporter = new LogReporter({ ...recoveryDeps(options, deps), partitions: () => replicas.all() })
@@ -305,11 +300,16 @@ function agingBy(clock: Clock): AgingClock {
   }
 }
 
+/** The parts of a broker that are created after its leadership checks. */
+interface LaterParts {
+  readonly replicas: () => LocalReplicas
+  readonly coordinators: () => readonly { leadershipMayHaveChanged(): void }[]
+}
+
 function leadershipChecks(
   { nodeId }: BrokerOptions,
   { clock, turns, session, health, askFollowers: askNode }: BrokerDeps,
-  replicas: () => LocalReplicas,
-  coordinators: () => readonly { leadershipMayHaveChanged(): void }[],
+  { replicas, coordinators }: LaterParts,
 ): LeadershipChecks {
   const onChange = (): void => {
     void turns.hurry(

@@ -50,7 +50,7 @@ function changeFor(
   // available.
   if (leader === -1 || leader === id) return undefined
   if (!resignation.isWritable) return change
-  // A replica with a few unreadable batches stays in sync, unless it must copy its log and writes can continue meanwhile.
+  // A replica with unreadable batches stays in sync, unless it must copy its log and writes can continue meanwhile.
   const isCounted = partition.isr.includes(id) || partition.elr.includes(id)
   if (resignation.needsNewCopy && (!isCounted || isr.length >= minInSyncOf(rules, topic.name, partition))) return change
   const successor = target.isr.find(
