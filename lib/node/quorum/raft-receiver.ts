@@ -2,7 +2,6 @@
  * Receives Raft messages: decodes and validates them before the core handles them, caches fetched entries, and
  * downloads snapshots.
  */
-import { generationOf } from '../../common/generations.ts'
 import type { Uuid } from '../../common/ids.ts'
 import type { Logger } from '../../common/deps.ts'
 import type { MetadataImage } from '../metadata/image.ts'
@@ -101,12 +100,12 @@ export class RaftReceiver {
   }
 
   /**
-   * Whether a voter from before a quorum recovery asks this leader for a vote. After a recovery into a new directory,
-   * that voter still addresses the lost directory, and only the rejection of its request can inform it of the leader.
+   * Whether a voter in an earlier epoch asks this leader for a vote. After a quorum recovery, or after all disks were
+   * replaced, that voter knows only lost directories, and only the rejection of its request can name the leader.
    */
   #isFromFormerVoter({ to, message }: ReceivedMessage): boolean {
     const { raft, self } = this.#deps
-    const isOlder = generationOf(message.epoch) < generationOf(raft.epoch)
+    const isOlder = message.epoch < raft.epoch
     return isOlder && message.type === 'voteRequest' && raft.role.kind === 'leader' && to.id === self.id
   }
 
