@@ -164,7 +164,7 @@ export class LogSegments {
     if (this.#closed.length > 0) this.#closed = kept
   }
 
-  /** Sets the size of each segment to that of its batches, and returns the total. */
+  /** Recomputes the size of each segment from its batches, and returns the total. */
   recount(bytesBetween: (from: Offset, to: Offset) => number): number {
     const segments = [...this.#closed, this.#active]
     for (const [i, segment] of segments.entries())

@@ -21,15 +21,14 @@ t.test('a broker remembers the last transaction marker request of at most 1,000 
   t.equal(order.accepts({ sender: 1, startedMs: 0, number: 4 }), true)
 })
 
-t.test('the controller caches the outcomes of at most 1,000 requests per node', async (t) => {
+t.test('the controller caches the outcomes of at most 2,000 requests per node', async (t) => {
   const requests = new RepeatedRequests()
   const sender = { nodeId: 1, incarnationId: 'one' } as PeerIdentity
   const decided: number[] = []
   const send = (number: number): Promise<RequestOutcome> =>
     requests.once(sender, number, async () => ({ kind: 'answered', response: {}, endOffset: decided.push(number) }))
-  for (let number = 0; number <= 1000; number++) await send(number)
-  for (const number of [1, 0]) await send(number)
-  t.strictSame(decided.slice(1001), [0])
+  for (let number = 1; number <= 2001; number++) await send(number)
+  t.strictSame([(await send(2)).kind, (await send(1)).kind, decided.length], ['answered', 'refused', 2001])
 })
 
 t.test(

@@ -170,13 +170,21 @@ t.test('fetched entries are cached only if they extend the log and their leader 
   })
 })
 
-t.test('a recovered leader answers former voters that still address its lost directory', async (t) => {
+t.test('a leader responds to voters in earlier epochs that still address its lost directory', async (t) => {
   const recovered = generationSize + 1
-  const choices = { state: roles, epoch: [5, recovered - 1], id: [1, 3], type: ['voteRequest', 'fetchRequest'] }
+  const choices = {
+    state: roles,
+    epoch: [5, recovered - 1, recovered, recovered + 1],
+    id: [1, 3],
+    type: ['voteRequest', 'fetchRequest'],
+  }
   await checkCombinations(t, choices, ({ state: { role }, epoch, id, type }) => {
     const { receive, steps } = receiverIn(role, { raft: { role, epoch: recovered } })
     receive({ type, epoch, position, preVote: true, highWatermark: 0 }, { to: { id, directoryId: 'lost' } })
-    deepStrictEqual(steps.length, Number(role.kind === 'leader' && epoch === 5 && id === 1 && type === 'voteRequest'))
+    deepStrictEqual(
+      steps.length,
+      Number(role.kind === 'leader' && epoch < recovered && id === 1 && type === 'voteRequest'),
+    )
   })
 })
 

@@ -23,7 +23,7 @@ export const requestCodec = messageCodec(
 /** The batches are the attachments. `isSound` means that the sender's log is open, and has no known defect. */
 export const responseCodec = messageCodec(message({ isSound: [1, bool] }))
 
-/** Responses share a connection with heartbeats, so they are smaller than those of replication. */
+/** Responses share a connection with heartbeats, so they are smaller than replication responses. */
 const readBytes = 256 << 10
 const readBatches = 1024
 

@@ -50,7 +50,7 @@ const [firstBackoffMs, maxBackoffMs]: readonly [Millis, Millis] = [100, 5000]
 const requestTimeoutMs: Millis = 10_000
 const concurrentAttempts = 4
 /** A repair escalates after this many attempts, because a peer may be starting, or the range may soon be deleted. */
-const patience = 4
+const attemptsPerStage = 4
 
 /** The repairs of one broker. */
 export class LogRepairs {
@@ -162,8 +162,8 @@ export class LogRepairs {
     const { leader = nodeId } = partition.image ?? {}
     const isFutile = leader !== nodeId && (await this.#request(leader, partition, emptyRange))?.isSound === true
     repair.futileAttempts = isFutile ? repair.futileAttempts + 1 : 0
-    if (repair.attempts < patience - 1) return
-    const needsNewCopy = repair.futileAttempts >= patience
+    if (repair.attempts < attemptsPerStage - 1) return
+    const needsNewCopy = repair.futileAttempts >= attemptsPerStage
     const lacksSpace = needsNewCopy && (await hasRoomFor?.(partition.sizeBytes)) === false
     if (partition.repairStage === 'suspended') return
     if (partition.repairStage === undefined)
