@@ -232,3 +232,12 @@ t.test(
     await Promise.all([it.store.close(), other.store.close()])
   },
 )
+
+t.test('a spare log continues after a lost batch that follows a gap', async (t) => {
+  const it = await replica()
+  await it.log.replace(36, 40, [])
+  it.log.state.lose(40, 42)
+  const spare = await saveSpareLog(it.store.logs, it.log, { partitionEpoch: 7 })
+  t.strictSame(await readAll(spare), expected.batches.toSpliced(18, 3))
+  await it.store.close()
+})

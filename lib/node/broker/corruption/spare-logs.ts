@@ -3,6 +3,7 @@
  * leader's copy may turn out to be corrupt too, or be lost halfway. A spare log is a quarantined log, except that it
  * serves the repairs of other replicas, and is deleted once its replica is complete again.
  */
+import type { OffsetRange } from '../../../../storage/corruption.ts'
 import { type LogStore, type PartitionLog, StorageError } from '../../../../storage/types.ts'
 import type { NodeId, Offset } from '../../../common/ids.ts'
 import type { PartitionImage } from '../../metadata/image.ts'
@@ -38,11 +39,13 @@ export async function saveSpareLog(logs: LogStore, source: PartitionLog, image: 
 async function endOfCorruption(logs: LogStore, source: PartitionLog, offset: Offset): Promise<Offset> {
   // A finding may include readable batches, so the verification limits what is skipped.
   const { faults, endOffset } = await logs.verifyFrom(source.topicPartition, offset)
-  const range = source.corruptRanges.find(({ to }) => to > offset)
-  if (range === undefined) throw new StorageError('corrupt', `the read errors at offset ${offset} come and go`)
-  // The read has failed either at the first batch after a gap, or only temporarily.
-  const before = range.from > offset ? await readIntact(source, offset, range.from) : []
-  return before?.length === 0 ? Math.min(range.to, faults.find(({ to }) => to > offset)?.to ?? endOffset) : offset
+  const nextRange = (): OffsetRange | undefined => source.corruptRanges.find(({ to }) => to > offset)
+  const range = nextRange()
+  // Only a gap may precede the range. Otherwise, the read has failed temporarily, and nothing may be skipped.
+  const before = range !== undefined && range.from > offset ? await readIntact(source, offset, range.from) : undefined
+  if (range === undefined || (before?.length ?? 0) > 0 || nextRange()?.from !== range.from)
+    throw new StorageError('corrupt', `the disk has intermittent read errors at offset ${offset}`)
+  return Math.min(range.to, faults.find(({ to }) => to > offset)?.to ?? endOffset)
 }
 
 /** Whether the sound log of a replica has all committed records of its spare log again. */
