@@ -68,6 +68,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/controller',
     'lib/node/metadata',
     'lib/node/registry',
+    'lib/node/rpc/delegation.ts',
     'lib/platform/sendfile.ts',
     'storage/types.ts',
     'lib/node/coordinator/transactions/requests.ts',
@@ -237,6 +238,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/server',
     'lib/client',
     'lib/web/http/listener.ts', // a node hosts the HTTP server, which reaches the cluster as a client
+    'lib/web/http/failure.ts',
     'lib/web/http/server.ts',
     'lib/web/http/types.ts',
     'raft',
@@ -381,9 +383,9 @@ export const packageHomes: Readonly<Record<string, readonly string[]>> = {
   '@aws-sdk/client-s3': ['lib/tools/backup/stores'],
   '@smithy/core': ['lib/tools/backup/stores'],
   '@smithy/node-http-handler': ['lib/tools/backup/stores'],
-  'http-proxy-agent': ['lib/tools/backup/stores'],
-  'https-proxy-agent': ['lib/tools/backup/stores'],
-  'proxy-from-env': ['lib/tools/backup/stores'],
+  'http-proxy-agent': ['lib/client/http', 'lib/tools/backup/stores'],
+  'https-proxy-agent': ['lib/client/http', 'lib/tools/backup/stores'],
+  'proxy-from-env': ['lib/client/http', 'lib/tools/backup/stores'],
   '@duckdb/node-api': ['lib/tools/cli/sql'],
   'cross-spawn': ['lib/platform'],
   level: ['storage'],
@@ -439,7 +441,8 @@ export const outsideModules: Readonly<Record<string, readonly string[]>> = {
   ],
   'node:dgram': ['lib/tools/local-cluster'],
   'node:worker_threads': ['lib/platform', 'lib/tools/local-cluster'],
-  'node:http': ['lib/web/http', 'lib/tools/backup/stores'],
+  'node:https': ['lib/client/http', 'lib/tools/backup/stores'],
+  'node:http': ['lib/client/http', 'lib/web/http', 'lib/tools/backup/stores'],
 }
 
 /** The modules that users of the package import. */

@@ -5,6 +5,7 @@ import { SchemaError } from '../../schema/errors.ts'
 import type { Schema, SchemaImport, SchemaReference, SchemaType } from '../../schema/types.ts'
 import { RegistryResponseError } from './errors.ts'
 import type { RegistryTransport } from './requests.ts'
+import { isExpectedResult } from './response-shapes.ts'
 
 /** A schema as the REST API returns it. */
 export interface SchemaJson {
@@ -69,10 +70,26 @@ export class RegistryClient {
         `The schema registry responded with status ${status}, but not with JSON. Check its URL.`,
       )
     }
-    if (status < 300) return parsed as Result
+    if (status < 300) {
+      if (isExpectedResult(method, path, parsed)) return parsed as Result
+      const problem = `The response to ${method} ${path} is not that of a schema registry. Check its URL.`
+      throw new RegistryResponseError(status, status, problem)
+    }
     const { error_code: code = status, message = `The schema registry responded with status ${status}.` } = (parsed ??
       {}) as { error_code?: number; message?: string }
     throw new RegistryResponseError(status, code, message)
+  }
+
+  /** Returns all pages of a list, whose size a registry may limit. `path` must have a query. */
+  async list<Item>(path: string): Promise<Item[]> {
+    const pages: Item[][] = []
+    for (let offset = 0; ;) {
+      const page = await this.request<Item[]>('GET', offset === 0 ? path : `${path}&offset=${offset}`)
+      // A registry without pages ignores the offset.
+      if (page.length === 0 || JSON.stringify(page[0]) === JSON.stringify(pages.at(-1)?.[0])) return pages.flat()
+      pages.push(page)
+      offset += page.length
+    }
   }
 
   version(subject: string, version: number | 'latest' = 'latest'): Promise<VersionJson> {

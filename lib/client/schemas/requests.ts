@@ -16,6 +16,11 @@ export interface RegistryResponse {
 /** Sends a request, and resolves with any HTTP response. Rejects with KafkaError if there is none. */
 export type RegistryTransport = (request: RegistryRequest) => Promise<RegistryResponse>
 
+/** Splits a list of URLs, whose passwords may contain commas. */
+export function registryUrls(list: string): readonly string[] {
+  return list.trim().split(/\s*,\s*(?=https?:\/\/)/i)
+}
+
 /** Whether a request leaves the registry unchanged. Lookups and compatibility checks use POST. */
 export function isRegistryRead({ method, path }: RegistryRequest): boolean {
   // A proxy in front of the registry may decode a slash, which would turn a lookup into a registration.

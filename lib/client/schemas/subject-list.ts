@@ -16,10 +16,7 @@ export interface SubjectSummary {
 export async function listSubjects(registry: RegistryClient, selection: 'live' | 'all'): Promise<SubjectSummary[]> {
   const summaries = new Map<string, SubjectSummary>()
   for (const deleted of selection === 'all' ? [true, false] : [false]) {
-    const latest = await registry.request<VersionJson[]>(
-      'GET',
-      `/schemas?subjectPrefix=:*:&latestOnly=true&deleted=${deleted}`,
-    )
+    const latest = await registry.list<VersionJson>(`/schemas?subjectPrefix=:*:&latestOnly=true&deleted=${deleted}`)
     for (const { subject, schemaType = 'AVRO', version, id } of latest)
       summaries.set(subject, { subject, schemaType, version, id, deleted })
   }

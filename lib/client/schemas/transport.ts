@@ -5,7 +5,9 @@ import { metadata } from '../../protocol/schemas/03-metadata.ts'
 import { schemaRegistry } from '../../protocol/schemas/10020-schema-registry.ts'
 import type { Cluster } from '../cluster.ts'
 import { checkCode, ClientError, isTransient } from '../errors.ts'
-import type { RegistryRequest, RegistryResponse, RegistryTransport } from './requests.ts'
+import { sendHttp, withoutCredentials } from '../http/send.ts'
+import type { HttpSend } from '../http/types.ts'
+import { type RegistryRequest, type RegistryResponse, type RegistryTransport, registryUrls } from './requests.ts'
 
 /** The media type of the REST API. */
 export const registryMediaType = 'application/vnd.schemaregistry.v1+json'
@@ -115,41 +117,28 @@ function noRegistry(): ClientError {
   )
 }
 
-/** The part of `fetch` that a transport needs. */
-export type HttpSend = (
-  url: string,
-  request: { method: string; headers: Record<string, string>; body: string | null; signal: AbortSignal },
-) => Promise<{ readonly status: number; text(): Promise<string> }>
+/** Returns a transport that tries comma-separated URLs in turn. They may contain credentials. Throws TypeError. */
+export function urlTransport(list: string, timeoutMs: Millis, send: HttpSend = sendHttp): RegistryTransport {
+  return registryUrls(list)
+    .map((url) => transportTo(url, timeoutMs, send))
+    .reduce((first, next) => (request) => first(request).catch(() => next(request)))
+}
 
-/** Returns a transport to a registry at a URL, which may contain a user name and a password. Throws TypeError. */
-export function urlTransport(text: string, timeoutMs: Millis, send?: HttpSend): RegistryTransport {
-  const url = URL.canParse(text) ? new URL(text) : undefined
+function transportTo(address: string, timeoutMs: Millis, send: HttpSend): RegistryTransport {
+  const url = URL.canParse(address) ? new URL(address) : undefined
   if (url === undefined || !/^https?:$/.test(url.protocol))
     throw new TypeError('The URL of a schema registry must start with http:// or https://.')
-  const credentials = Buffer.from(`${decodeURIComponent(url.username)}:${decodeURIComponent(url.password)}`)
-  const headers = {
-    Accept: registryMediaType,
-    'Content-Type': registryMediaType,
-    ...(url.username === '' ? {} : { Authorization: `Basic ${credentials.toString('base64')}` }),
-  }
-  const base = url.origin + url.pathname.replace(/\/$/, '')
+  const headers = { Accept: registryMediaType, 'Content-Type': registryMediaType }
+  url.search = url.hash = ''
+  const base = url.href.replace(/\/$/, '')
   return async ({ method, path, body: bytes }) => {
-    const body = method === 'GET' ? null : bytes?.toString() || null
+    const body = method === 'GET' || bytes?.length === 0 ? undefined : bytes
     try {
-      const response = await (send ?? fetch)(base + path, {
-        method,
-        headers,
-        body,
-        signal: AbortSignal.timeout(timeoutMs),
-      })
-      return { status: response.status, body: await response.text() }
+      const { status, text } = await send(base + path, { method, headers, body, timeoutMs })
+      return { status, body: text }
     } catch (error) {
-      const reason = messageOf(error instanceof Error && error.cause !== undefined ? error.cause : error)
-      throw new ClientError(
-        'connect',
-        `Cannot reach the schema registry at ${base}: ${reason || 'the connection failed'}.`,
-        error,
-      )
+      const message = `Cannot reach the schema registry at ${withoutCredentials(base)}: ${messageOf(error)}.`
+      throw new ClientError('connect', message, error)
     }
   }
 }

@@ -1,26 +1,17 @@
-/** Sends HTTP requests with the TLS settings of client properties, which `fetch` cannot take. */
-import type { RequestOptions } from 'node:https'
-import { text } from 'node:stream/consumers'
-import type { HttpSend } from '../../client/schemas/transport.ts'
+/** Sends HTTP requests with the TLS settings of client properties. */
+import type { TlsOptions } from '../../client/api/client-options.ts'
+import { sendHttp } from '../../client/http/send.ts'
+import type { HttpSend } from '../../client/http/types.ts'
 import type { ClientProperties } from './client-properties.ts'
 import { tlsOptions, withOrderedChain, withPemStores } from './tls-properties.ts'
 
-/** Returns a sender that uses the `ssl.*` keys. It reads their files at the first request. */
+/** Returns a sender that uses the `ssl.*` keys. It reads their files at the first HTTPS request. */
 export function senderWith(properties: ClientProperties): HttpSend {
   const hasTls = Object.keys(properties).some((key) => /^(enable\.)?ssl\./.test(key))
-  let loading: Promise<RequestOptions> | undefined
-  return async (url, { body, ...options }) => {
-    if (!hasTls || !/^https:/i.test(url)) return fetch(url, { ...options, body })
-    loading ??= withPemStores(properties).then(
-      (all) => withOrderedChain(tlsOptions((key) => all[key])) as RequestOptions,
-    )
-    const [tls, { request }] = await Promise.all([loading, import('node:https')])
-    return new Promise((resolve, reject) => {
-      request(url, { ...tls, ...options }, (response) =>
-        resolve({ status: response.statusCode ?? 0, text: () => text(response) }),
-      )
-        .on('error', reject)
-        .end(body ?? undefined)
-    })
+  let loading: Promise<TlsOptions> | undefined
+  return async (url, request) => {
+    if (!hasTls || !/^https:/i.test(url)) return sendHttp(url, request)
+    loading ??= withPemStores(properties).then((all) => withOrderedChain(tlsOptions((key) => all[key])))
+    return sendHttp(url, { ...request, tls: await loading })
   }
 }

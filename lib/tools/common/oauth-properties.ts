@@ -5,7 +5,7 @@ import { jaasOptions } from '../../config/jaas.ts'
 import { type ClientProperties, readClientFile, underPrefix, type Values } from './client-properties.ts'
 import { usageFailure } from './failure.ts'
 import { senderWith } from './https-sender.ts'
-import { tokenProvider } from './oauth-token.ts'
+import { tokenProvider } from '../../client/http/oauth-token.ts'
 
 type OauthOptions = Extract<SaslOptions, { mechanism: 'OAUTHBEARER' }>
 

@@ -1,13 +1,15 @@
 /** Converts the client properties of Confluent's serializers to a connection to a separate schema registry. */
-import { type HttpSend, urlTransport } from '../../client/schemas/transport.ts'
+import { basicAuthorization, withoutCredentials } from '../../client/http/send.ts'
+import type { HttpSend } from '../../client/http/types.ts'
+import { type RegistryTransport, registryUrls } from '../../client/schemas/requests.ts'
+import { urlTransport } from '../../client/schemas/transport.ts'
 import type { Millis } from '../../common/ids.ts'
 import { jaasOptions } from '../../config/jaas.ts'
 import { type ClientProperties, underPrefix } from './client-properties.ts'
 import { usageFailure } from './failure.ts'
 import { senderWith } from './https-sender.ts'
 import { oauthOptions } from './oauth-properties.ts'
-import { tokenProvider } from './oauth-token.ts'
-import type { RegistryTransport } from '../../client/schemas/requests.ts'
+import { tokenProvider } from '../../client/http/oauth-token.ts'
 
 /** Returns a transport that tries the comma-separated URLs in turn. Throws Failure. */
 export function registryTransportOf(list: string, properties: ClientProperties, timeoutMs: Millis): RegistryTransport {
@@ -17,23 +19,20 @@ export function registryTransportOf(list: string, properties: ClientProperties, 
   const own = underPrefix(properties, 'schema.registry.')
   const send = senderWith(own)
   const headersOf = authentication({ ...properties, ...own }, send)
-  const authenticated: HttpSend = async (url, request) =>
-    send(url, { ...request, headers: { ...(await headersOf()), ...request.headers } })
-  return urls
-    .map((url) => urlTransport(url, timeoutMs, authenticated))
-    .reduce((first, next) => (request) => first(request).catch(() => next(request)))
-}
-
-/** Splits a list of URLs, whose passwords may contain commas. */
-export function registryUrls(list: string): readonly string[] {
-  return list.trim().split(/\s*,\s*(?=https?:\/\/)/i)
+  const authenticated: HttpSend = async (url, request) => {
+    const headers = { ...(await headersOf()), ...request.headers }
+    // The credentials in a URL take precedence.
+    if (withoutCredentials(url) !== url) delete headers['Authorization']
+    return send(url, { ...request, headers })
+  }
+  return urlTransport(list, timeoutMs, authenticated)
 }
 
 function authentication(all: ClientProperties, send: HttpSend): () => Promise<Readonly<Record<string, string>>> {
   const token = bearerToken(all, send)
   if (token === undefined) {
     const user = userInfo(all)
-    return async () => ({ ...(user && { Authorization: `Basic ${Buffer.from(user).toString('base64')}` }) })
+    return async () => ({ ...(user && { Authorization: basicAuthorization(user) }) })
   }
   const [cluster, pool] = [all['bearer.auth.logical.cluster'], all['bearer.auth.identity.pool.id']]
   return async () => ({

@@ -1,11 +1,13 @@
 /** Runs the user's shell commands, and sends the requests of `--send`. */
+import { sendHttp } from '../../client/http/send.ts'
+import type { HttpError } from '../../client/http/types.ts'
 import { exec } from 'node:child_process'
 import { messageOf } from '../../common/errors.ts'
 import type { SendRequest } from '../chaos/application/request-feeder.ts'
 import type { StateCommand } from '../chaos/application/state-watch.ts'
 import { parseDocument } from '../chaos/core/application/json-fields.ts'
 import { idPlaceholder, type MadeRecord } from '../chaos/core/application/sample.ts'
-import { exit, Failure, systemCode } from '../common/failure.ts'
+import { exit, Failure } from '../common/failure.ts'
 
 const timeoutsMs = {
   '--result': 10_000,
@@ -78,18 +80,17 @@ export function requestSender(target: string, env: NodeJS.ProcessEnv): SendReque
 async function post(url: string, { id, value, headers: recordHeaders }: MadeRecord): Promise<void> {
   const headers = new Headers({ 'content-type': parseDocument(textOf(value)) ? 'application/json' : 'text/plain' })
   for (const header of recordHeaders) headers.set(header.key, textOf(header.value))
-  const response = await fetch(url.replaceAll(idPlaceholder, encodeURIComponent(id)), {
+  const { status, text } = await sendHttp(url.replaceAll(idPlaceholder, encodeURIComponent(id)), {
     method: 'POST',
-    headers,
+    headers: Object.fromEntries(headers),
     body: Buffer.from(value ?? []),
     // A redirect can lead to a sign-in form, whose status 200 would look as if the record had been accepted.
-    redirect: 'manual',
-    signal: AbortSignal.timeout(timeoutsMs['--send']),
-  }).catch((error: unknown) => {
-    const cause = (error as Error).cause ?? error
-    throw new Error(messageOf(cause) || systemCode(cause), { cause })
+    redirects: 'return',
+    timeoutMs: timeoutsMs['--send'],
+  }).catch((error: HttpError) => {
+    // The status counts even if the application is killed before the end of the body.
+    if (error.status === undefined) throw error
+    return { status: error.status, text: '' }
   })
-  // The status counts even if the application is killed before the end of the body.
-  const body = await response.text().catch(() => '')
-  if (!response.ok) throw new Error(`HTTP ${response.status} ${linesOf(body).join(' ').slice(0, 200)}`.trim())
+  if (status >= 300) throw new Error(`HTTP ${status} ${linesOf(text).join(' ').slice(0, 200)}`.trim())
 }

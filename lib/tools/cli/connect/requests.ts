@@ -1,5 +1,7 @@
 /** The `samsa connect` subcommands that call the REST API of a Samsa or Kafka Connect worker. */
 import { setTimeout as delay } from 'node:timers/promises'
+import { jsonOf, sendHttp, withoutCredentials } from '../../../client/http/send.ts'
+import type { HttpError } from '../../../client/http/types.ts'
 import type { ConnectChangeFlags, ConnectFlags } from './flags.ts'
 import type { ConnectorFile } from '../../connect/config.ts'
 import { permission, showPreview } from '../shared/dry-run.ts'
@@ -44,28 +46,21 @@ const exitCodes: Readonly<Record<number, number>> = {
 async function callWorker<T>(flags: ConnectFlags, method: string, path: string, body?: object): Promise<T> {
   const given = flags.url ?? process.env['SAMSA_CONNECT'] ?? 'http://127.0.0.1:8083'
   if (!/^https?:/i.test(given) || !URL.canParse(given))
-    throw usageFailure(`"${given}" is not a worker URL, such as http://connect:8083.`)
+    throw usageFailure(`"${withoutCredentials(given)}" is not a worker URL, such as http://connect:8083.`)
   const base = new URL(given)
-  const login = [base.username, base.password].map(decodeURIComponent).join(':')
-  ;[base.username, base.password] = ['', '']
-  const headers = {
-    'content-type': 'application/json',
-    ...(login !== ':' && { authorization: `Basic ${Buffer.from(login).toString('base64')}` }),
-  }
+  const url = base.href.replace(/\/$/, '') + path
+  base.username = base.password = ''
+  const headers = { 'content-type': 'application/json' }
+  const request = { method, headers, body: body && JSON.stringify(body), timeoutMs: flags.timeout * 1000 }
   const deadline = performance.now() + flags.timeout * 1000
   const hasTime = (): boolean => performance.now() + retryMs <= deadline
   for (let attempt = 1; ; attempt++, await delay(retryMs)) {
-    const response = await fetch(base.href.replace(/\/$/, '') + path, {
-      method,
-      headers,
-      signal: AbortSignal.timeout(flags.timeout * 1000),
-      ...(body !== undefined && { body: JSON.stringify(body) }),
-    }).catch((error: unknown) => {
+    const response = await sendHttp(url, request).catch((error: HttpError) => {
       // Only a refused connection proves that the request has had no effect.
-      if (error instanceof Error && systemCode(error.cause) === 'ECONNREFUSED' && hasTime()) return undefined
+      if (systemCode(error.cause) === 'ECONNREFUSED' && hasTime()) return undefined
       throw new Failure(exit.unreachable, `no worker is responding at ${base.href}.`, {
         advice: 'Start one with "samsa connect run", or specify one with --url.',
-        detail: String(error instanceof Error ? (error.cause ?? error) : error),
+        detail: error.message,
       })
     })
     if (response === undefined) {
@@ -73,10 +68,10 @@ async function callWorker<T>(flags: ConnectFlags, method: string, path: string, 
         say(`samsa: no worker is responding at ${base.href}. Retrying for up to ${flags.timeout} s (--timeout).`)
       continue
     }
-    const { ok, status, statusText } = response
-    const text = await response.text()
+    const { status, statusText, text } = response
+    const ok = status < 300
     const json = jsonOf(text)
-    if (ok && (json !== undefined || text === '')) return json as T
+    if (ok && (json !== undefined || text === '') && isExpected(path, json)) return json as T
     const message = (json as { readonly message?: string } | undefined)?.message ?? `${status} ${statusText}`
     const mayRetry = status === 503 || (status === 409 && /rebalanc|stale config/i.test(message))
     if (!mayRetry || !hasTime())
@@ -84,12 +79,15 @@ async function callWorker<T>(flags: ConnectFlags, method: string, path: string, 
   }
 }
 
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
+/** Whether a successful response has the fields that the commands read. */
+function isExpected(path: string, json: unknown): boolean {
+  const fields = (json ?? {}) as Readonly<Record<string, Partial<Record<string, unknown>> | undefined>>
+  if (path === '/connectors') return Array.isArray(json)
+  if (path.startsWith('/connectors?'))
+    return typeof json === 'object' && Object.values(fields).every((entry) => entry?.['info'] && entry['status'])
+  const [, last = ''] = /^\/[^/]+\/.+\/(status|validate|config)$/.exec(path) ?? []
+  const required = { status: 'tasks', validate: 'configs', config: 'name' }[last]
+  return required === undefined || fields[required] !== undefined
 }
 
 const pathOf = (name: string): string => `/connectors/${encodeURIComponent(name)}`

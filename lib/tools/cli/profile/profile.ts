@@ -14,7 +14,7 @@ import { parseAddresses } from '../shared/with-cluster.ts'
 import { describeTarget, resolveTarget } from '../target/resolve.ts'
 import type { ProfileCreateFlags, ProfileFlags, ProfileUseFlags } from './flags.ts'
 import { type Profile, profilesPath, readProfiles, requireProfile, updateProfiles } from './profiles-file.ts'
-import { registryUrls } from '../../common/registry-properties.ts'
+import { registryUrls } from '../../../client/schemas/requests.ts'
 import { credentialsOf } from '../target/credentials.ts'
 import { forgetLocalClusters } from '../target/local-folders.ts'
 

@@ -7,7 +7,6 @@ import { requireState } from '../../local-cluster/cluster-state.ts'
 import { bytes, count, duration } from '../../../common/quantities.ts'
 import { fittingTable, print, printJson, redraw } from '../shared/output.ts'
 import { limitWord } from '../quota/syntax.ts'
-import { basicLogin } from '../../local-cluster/client-settings.ts'
 import { adminUser } from '../../local-cluster/security-files.ts'
 import { passwordOf } from '../user/settings.ts'
 import {
@@ -22,6 +21,7 @@ import {
   type TopicStats,
   topicStats,
 } from './statistics.ts'
+import { basicAuthorization, sendHttp, withoutCredentials } from '../../../client/http/send.ts'
 import { reportIgnoredProfile } from '../target/ignored-profile.ts'
 
 const requestTimeoutMs = 3000
@@ -31,12 +31,13 @@ const topicsShown = 10
 export async function top(given: readonly string[], flags: TopFlags): Promise<number> {
   if (given.length === 0) reportIgnoredProfile(flags)
   const ids = given.length > 0 ? new Map<string, number>() : await nodeIdsByUrl(flags.dir)
-  const urls = [...given, ...ids.keys()]
+  const targets = [...given, ...ids.keys()]
+  const urls = targets.map(withoutCredentials)
   const isWatched = process.stdout.isTTY && flags.json !== true
   const password = given.length > 0 ? undefined : await passwordOf(flags.dir, adminUser)
-  const headers = password === undefined ? {} : { authorization: `Basic ${basicLogin({ user: adminUser, password })}` }
+  const headers = password === undefined ? {} : { authorization: basicAuthorization(adminUser, password) }
   let before: ReadonlyMap<string, Reading> | undefined
-  for await (const now of readings(flags.interval * 1000, () => readAll(urls, headers))) {
+  for await (const now of readings(flags.interval * 1000, () => readAll(targets, headers))) {
     if (before === undefined && now.size === 0)
       throw new Failure(exit.unreachable, `no node is responding at ${urls.join(', ')}.`, {
         advice: '"samsa status" shows the nodes of a cluster.',
@@ -78,19 +79,19 @@ async function nodeIdsByUrl(dir: string): Promise<ReadonlyMap<string, number>> {
 }
 
 /** Samples the metrics of all nodes that respond. */
-async function readAll(
+export async function readAll(
   urls: readonly string[],
   headers: Readonly<Record<string, string>>,
 ): Promise<ReadonlyMap<string, Reading>> {
   const readings = await Promise.all(
     urls.map(async (url) => {
       try {
-        const response = await fetch(new URL('/metrics', url), {
+        const { status, text } = await sendHttp(new URL('/metrics', url).href, {
           headers: { ...headers, 'X-Prometheus-Scrape-Timeout-Seconds': String(requestTimeoutMs / 1000) },
-          signal: AbortSignal.timeout(requestTimeoutMs),
+          timeoutMs: requestTimeoutMs,
         })
-        const series = parseMetrics(await response.text())
-        return response.ok ? [[url, { atMs: performance.now(), series }] as const] : []
+        if (status >= 300 || !/^samsa_/m.test(text)) return []
+        return [[withoutCredentials(url), { atMs: performance.now(), series: parseMetrics(text) }] as const]
       } catch {
         return []
       }

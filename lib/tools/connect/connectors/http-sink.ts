@@ -1,9 +1,11 @@
 /** Sends records to an HTTP endpoint. Accepts the configs of Aiven's and Confluent's HTTP sinks. */
-import { parseJson } from '../json.ts'
+import { requestToken } from '../../../client/http/oauth-token.ts'
+import { basicAuthorization, withoutCredentials } from '../../../client/http/send.ts'
+import type { HttpRequest, HttpResponse } from '../../../client/http/types.ts'
 import { plainText } from '../schema-json.ts'
 import { isFields } from '../transforms/definition.ts'
 import { defineSink, RetryError, setting, type Sink, type SinkContext, type SinkRecord } from '../types.ts'
-import { type HttpResponse, basicAuthorization, send, withoutCredentials } from './requests.ts'
+import { send } from './requests.ts'
 
 const settings = {
   'http.url': setting(
@@ -134,7 +136,7 @@ class HttpSink implements Sink {
     if (first === undefined) return
     const request = async () => {
       const body = method === 'DELETE' ? {} : { body: this.#bodyOf(records) }
-      return this.#request(url, { method, redirect: 'manual', headers: await this.#headers(records), ...body })
+      return this.#request(url, { method, redirects: 'return', headers: await this.#headers(records), ...body })
     }
     let { status, text } = await request()
     if (status === 401 && this.#token !== undefined) {
@@ -152,9 +154,9 @@ class HttpSink implements Sink {
     for (const record of records) await this.#send(method, url, [record])
   }
 
-  #request(url: string, request: RequestInit): Promise<HttpResponse> {
+  #request(url: string, request: Omit<HttpRequest, 'timeoutMs'>): Promise<HttpResponse> {
     const { config, clock } = this.#context
-    return send(url, request, config['http.timeout'] * 1000, clock)
+    return send(url, { ...request, timeoutMs: config['http.timeout'] * 1000 }, clock)
   }
 
   #bodyOf(records: readonly SinkRecord[]): string {
@@ -171,7 +173,7 @@ class HttpSink implements Sink {
     )
   }
 
-  async #headers(records: readonly SinkRecord[]): Promise<Headers> {
+  async #headers(records: readonly SinkRecord[]): Promise<Record<string, string>> {
     const { config } = this.#context
     const headers = new Headers({
       'content-type':
@@ -187,23 +189,18 @@ class HttpSink implements Sink {
     if (type === 'basic')
       headers.set('authorization', basicAuthorization(config['connection.user'], config['connection.password']))
     if (type === 'oauth2') headers.set('authorization', `Bearer ${(this.#token ??= await this.#newToken())}`)
-    return headers
+    return Object.fromEntries(headers)
   }
 
   async #newToken(): Promise<string> {
     const { config } = this.#context
-    const url = config['oauth2.access.token.url'] ?? ''
-    const scope = config['oauth2.client.scope']
-    const request = {
-      method: 'POST',
-      headers: { authorization: basicAuthorization(config['oauth2.client.id'], config['oauth2.client.secret']) },
-      body: new URLSearchParams({ grant_type: 'client_credentials', ...(scope !== null && { scope }) }),
+    const grant = {
+      url: config['oauth2.access.token.url'] ?? '',
+      id: config['oauth2.client.id'],
+      secret: config['oauth2.client.secret'],
+      scope: config['oauth2.client.scope'] ?? undefined,
     }
-    const { status, text } = await this.#request(url, request)
-    const token = status < 400 ? (parseJson(text) as { readonly access_token?: unknown }).access_token : undefined
-    if (typeof token !== 'string')
-      throw new Error(`Cannot get a token from ${withoutCredentials(url)}: status ${status}`)
-    return token
+    return (await requestToken(grant, (url, request) => this.#request(url, request))).token
   }
 }
 

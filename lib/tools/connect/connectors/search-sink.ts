@@ -1,10 +1,11 @@
 /** Writes records to Elasticsearch or OpenSearch indexes. Accepts the configs of their Kafka Connect sinks. */
-import { formatJson, parseJson } from '../json.ts'
+import { formatJson } from '../json.ts'
 import { plainText, toJson } from '../schema-json.ts'
 import { isFields } from '../transforms/definition.ts'
 import { defineSink, RetryError, setting, type Sink, type SinkContext, type SinkRecord } from '../types.ts'
 import { isUnavailable } from './postgres/placeholder.ts'
-import { basicAuthorization, send, withoutCredentials } from './requests.ts'
+import { basicAuthorization, jsonOf, withoutCredentials } from '../../../client/http/send.ts'
+import { send } from './requests.ts'
 
 const settings = {
   'connection.url': setting('list', undefined, 'The URLs of the nodes. After a failure, the next one is tried.'),
@@ -166,9 +167,10 @@ class SearchSink implements Sink {
       ...(user !== null && { authorization: basicAuthorization(user, password ?? '') }),
     }
     const base = /^https?:/.test(url) ? url : `http://${url}`
-    const request = { method: 'POST', headers, body: operations.map(({ lines }) => lines).join('') }
+    const body = operations.map(({ lines }) => lines).join('')
+    const request = { method: 'POST', headers, body, timeoutMs: config['read.timeout.ms'] }
     try {
-      const { status, text } = await send(`${base.replace(/\/$/, '')}/_bulk`, request, config['read.timeout.ms'], clock)
+      const { status, text } = await send(`${base.replace(/\/$/, '')}/_bulk`, request, clock)
       // A single id longer than 512 bytes invalidates the whole request, so bisect the request to find it.
       const isRejected = status === 400 || status === 413
       if (isRejected && operations.length > 1) {
@@ -176,8 +178,10 @@ class SearchSink implements Sink {
         return [...(await this.#bulk(operations.slice(0, half))), ...(await this.#bulk(operations.slice(half)))]
       }
       if (isRejected) return [{ status: 400, error: { reason: `${status} ${text.slice(0, 500)}` } }]
-      if (status >= 400) throw new RetryError(`${withoutCredentials(base)}/_bulk: ${status} ${text.slice(0, 500)}`)
-      const { items } = parseJson(text) as { readonly items: readonly Readonly<Record<string, Outcome>>[] }
+      if (status >= 300) throw new RetryError(`${withoutCredentials(base)}/_bulk: ${status} ${text.slice(0, 500)}`)
+      const { items } = (jsonOf(text) ?? {}) as { readonly items?: readonly Readonly<Record<string, Outcome>>[] }
+      if (items?.length !== operations.length)
+        throw new RetryError(`${withoutCredentials(base)}/_bulk did not return a result for each document`)
       return items.flatMap((item) => Object.values(item))
     } catch (error) {
       this.#node++

@@ -6,6 +6,7 @@ import { Hono } from 'hono'
 import * as v from 'valibot'
 import { type AclOperation, operationCodes } from '../../../common/acls.ts'
 import { allowedClusterOperations } from '../../../client/admin/acls.ts'
+import { sendHttp, withoutCredentials } from '../../../client/http/send.ts'
 import type { Millis } from '../../../common/ids.ts'
 import { HttpFailure } from '../failure.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
@@ -69,23 +70,20 @@ async function requirePermission({ cluster }: Kafka, operation: AclOperation): P
 /** Sends a request to the worker, and returns the response body. Throws HttpFailure. */
 async function askWorker(base: string, method: string, path: string): Promise<string> {
   // The message omits the URL, because a rejected URL may contain a password.
-  if (!/^https?:\/\/[^@]+$/i.test(base)) {
+  if (!/^https?:\/\/[^@]+$/i.test(withoutCredentials(base))) {
     const message = '"samsa.http.connect.url" or --connect-url must have the form http://HOST:PORT.'
     throw new HttpFailure(503, 'CONNECT_NOT_AVAILABLE', message)
   }
-  let response: Response
-  let text: string
-  try {
-    const signal = AbortSignal.timeout(workerTimeoutMs)
-    response = await fetch(base.replace(/\/+$/, '') + path, { method, redirect: 'error', signal })
-    text = await response.text()
-  } catch {
-    throw new HttpFailure(503, 'CONNECT_NOT_AVAILABLE', `The Connect worker at ${base} is not responding.`)
-  }
-  if (response.ok) return text
+  // The response to a change has no body that would show whether a worker has sent it.
+  const request = { method, timeoutMs: workerTimeoutMs, redirects: method === 'GET' ? 'follow' : 'return' } as const
+  const { status, text } = await sendHttp(base.replace(/\/+$/, '') + path, request).catch(() => {
+    const message = `The Connect worker at ${withoutCredentials(base)} is not responding.`
+    throw new HttpFailure(503, 'CONNECT_NOT_AVAILABLE', message)
+  })
+  if (status < 300) return text
   const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), v.object({ message: v.string() })), text)
-  const message = parsed.success ? parsed.output.message : `The Connect worker returned status ${response.status}.`
-  throw new HttpFailure(response.status === 404 ? 404 : 409, 'CONNECT_FAILED', message)
+  const message = parsed.success ? parsed.output.message : `The Connect worker returned status ${status}.`
+  throw new HttpFailure(status === 404 ? 404 : 409, 'CONNECT_FAILED', message)
 }
 
 function parseConnectors(text: string): readonly ConnectorSummary[] {

@@ -1,6 +1,8 @@
 /** Obtains tokens with OAuth's client credentials grant (RFC 6749, section 4.4). */
-import type { HttpSend } from '../../client/schemas/transport.ts'
 import { messageOf } from '../../common/errors.ts'
+import { systemClock } from '../../common/system-deps.ts'
+import { basicAuthorization, jsonOf } from './send.ts'
+import { HttpError, type HttpSend } from './types.ts'
 
 interface Grant {
   readonly url: string
@@ -25,42 +27,36 @@ export function tokenProvider(grant: Grant, send: HttpSend): () => Promise<strin
       seconds = response.seconds
       return response.token
     } finally {
-      renewAt = Date.now() + seconds * 1000 * reusedPart
+      renewAt = systemClock.now() + seconds * 1000 * reusedPart
     }
   }
-  return () => (token = token !== undefined && Date.now() < renewAt ? token : renew())
+  return () => (token = token !== undefined && systemClock.now() < renewAt ? token : renew())
 }
 
-async function requestToken(
+/** Requests a new token. `seconds` is its lifetime, or 0 if that is unknown. */
+export async function requestToken(
   { url, id, secret, scope }: Grant,
   send: HttpSend,
 ): Promise<{ token: string; seconds: number }> {
-  const { origin, pathname, search } = new URL(url)
-  const response = await send(origin + pathname + search, {
+  const { origin } = new URL(url)
+  const response = await send(url, {
     method: 'POST',
     headers: {
       Accept: 'application/json',
-      Authorization: `Basic ${Buffer.from(`${id}:${secret}`).toString('base64')}`,
+      Authorization: basicAuthorization(id, secret),
       'Content-Type': 'application/x-www-form-urlencoded',
     },
     body: new URLSearchParams({ grant_type: 'client_credentials', ...(scope && { scope }) }).toString(),
-    signal: AbortSignal.timeout(timeoutMs),
-  }).catch((error: Error) => {
-    throw new Error(`cannot reach the token endpoint at ${origin}: ${messageOf(error.cause ?? error)}`)
+    timeoutMs,
+  }).catch((error: unknown) => {
+    if (!(error instanceof HttpError)) throw error
+    throw new Error(`cannot reach the token endpoint at ${origin}: ${messageOf(error)}`)
   })
-  const { access_token: token, expires_in: seconds, error } = fieldsOf(await response.text())
+  const { access_token: token, expires_in: seconds, error } = (jsonOf(response.text) ?? {}) as Record<string, unknown>
   if (response.status < 300 && typeof token === 'string') return { token, seconds: Number(seconds) || 0 }
   // Only the error code is quoted, because a description may repeat the secret.
   const code = typeof error === 'string' && /^[a-z_]+$/.test(error) ? ` (${error})` : ''
   throw new Error(
     `the token endpoint at ${origin} responded with status ${response.status}${code}, and without a token`,
   )
-}
-
-function fieldsOf(json: string): Readonly<Record<string, unknown>> {
-  try {
-    return { ...(JSON.parse(json) as object) }
-  } catch {
-    return {}
-  }
 }
