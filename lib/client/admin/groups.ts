@@ -317,7 +317,7 @@ export async function deleteGroups(
         // The group was probably deleted by an earlier attempt whose response was lost.
         if (mayBeDone && error instanceof ResponseError && error.error === 'GROUP_ID_NOT_FOUND') return
         if (error instanceof ClientError && (error.kind === 'closed' || error.kind === 'timeout')) mayBeDone = true
-        throw error
+        throw withOperation('delete', error)
       }
     })
     return null

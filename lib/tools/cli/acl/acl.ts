@@ -12,8 +12,10 @@ import { print, printJson, say } from '../shared/output.ts'
 import { byUser, describeAcl, parseAcls, principalOf } from './syntax.ts'
 import { whyIneffective } from './ineffective.ts'
 
+const isRun = (words: readonly string[]): boolean => words[1] === 'to' && words[2] === 'run'
+
 async function parseAclArguments(words: readonly string[]): Promise<readonly Omit<Acl, 'permission'>[]> {
-  if (words[1] !== 'to' || words[2] !== 'run') return parseAcls(words)
+  if (!isRun(words)) return parseAcls(words)
   return (await import('./application-acls.ts')).programAcls(words)
 }
 
@@ -76,11 +78,16 @@ export async function aclList(user: string | undefined, flags: ClientFlags): Pro
 /** Removes ACLs. */
 export async function aclRemove(words: readonly string[], flags: DryRunFlags): Promise<void> {
   const [user = ''] = words
-  const filters: readonly AclFilter[] =
-    words.length === 1
-      ? [{ ...everyAcl, principal: principalOf(user) }]
-      : (await parseAclArguments(words)).map((acl) => ({ ...acl, permission: undefined }))
+  const ofUser = { ...everyAcl, principal: principalOf(user) }
+  const { own, shared } = isRun(words)
+    ? await (await import('./application-acls.ts')).removableAcls(words)
+    : { own: words.length === 1 ? [ofUser] : parseAcls(words), shared: [] }
   return withCluster(flags, async (cluster, timeoutMs) => {
+    const existing = shared.length === 0 ? [] : await listAcls(cluster, ofUser, timeoutMs)
+    const kept = sharedWithOthers(existing, own, shared)
+    const filters = [...own, ...(kept.length === 0 ? shared : [])].map((acl) => ({ ...acl, permission: undefined }))
+    if (kept.length > 0) say(`These ACLs remain, because another application of "${user}" may need them:`)
+    for (const acl of kept) say(`  ${describeAcl(acl)}`)
     const removed =
       flags.dryRun === true
         ? await selectedAcls(cluster, filters, timeoutMs)
@@ -92,6 +99,26 @@ export async function aclRemove(words: readonly string[], flags: DryRunFlags): P
     if (flags.dryRun === true) preview('remove', removed, flags)
     else show(removed, flags, 'Removed: ')
   })
+}
+
+/**
+ * Returns the existing ones of the shared ACLs if the user has another application, which its group or transactional
+ * ids show. ACLs do not record why they were created, so the needs of that application are unknown.
+ */
+function sharedWithOthers(
+  existing: readonly Acl[],
+  own: readonly Pick<AclFilter, 'resourceType' | 'resourceName'>[],
+  shared: readonly Omit<Acl, 'permission'>[],
+): readonly Acl[] {
+  const hasOthers = existing.some(
+    ({ permission, resourceType, resourceName }) =>
+      permission === 'allow' &&
+      (resourceType === 'group' || resourceType === 'transactionalId') &&
+      resourceName !== '*' &&
+      ![...own, ...shared].some((acl) => acl.resourceType === resourceType && acl.resourceName === resourceName),
+  )
+  const texts = new Set(shared.map((acl) => describeAcl({ ...acl, permission: 'allow' })))
+  return hasOthers ? existing.filter((acl) => texts.has(describeAcl(acl))) : []
 }
 
 /** Returns the ACLs that match any of the filters, without duplicates. */

@@ -5,11 +5,18 @@ import { usageFailure } from '../../common/failure.ts'
 import { outputTopics, planOf } from '../../streams/plan.ts'
 import type { ConnectorFile } from '../../connect/config.ts'
 import { readConnectorFile } from '../connect/config-files.ts'
+import { mulberry32 } from '../../../common/mulberry32.ts'
+import { ProgramError } from '../../streams/core/failures.ts'
+import type { Graph } from '../../streams/core/graph.ts'
+import { routedTopics } from './routed-topics.ts'
 import { say } from '../shared/output.ts'
 import { loadPrograms } from '../stream/load-program.ts'
 import { parseHost, principalOf } from './syntax.ts'
 
-type Rule = Pick<Acl, 'resourceType' | 'patternType' | 'resourceName' | 'operation'>
+interface Rule extends Pick<Acl, 'resourceType' | 'patternType' | 'resourceName' | 'operation'> {
+  /** `own`: no other application needs the rule. `former`: only earlier releases created this own rule. */
+  readonly scope?: 'own' | 'former'
+}
 type Grant = Omit<Acl, 'permission'>
 
 const example = 'Examples: "app to run stream fraud.js", or "app to run stream fraud on payments,alarms".'
@@ -26,12 +33,28 @@ function rules(resourceType: AclResourceType, name: string, ...operations: reado
   }))
 }
 
+const scoped = (scope: 'own' | 'former', ...lists: readonly (readonly Rule[])[]): readonly Rule[] =>
+  lists.flat().map((rule) => ({ ...rule, scope }))
+
 /** Write access includes `create`, because applications create their output topics. */
 const writes = (topic: string): readonly Rule[] => rules('topic', topic, 'create', 'write')
 const reads = (topic: string): readonly Rule[] => rules('topic', topic, 'read')
 
 /** Parses `USER to run KIND NAME [on TOPIC,…] [from ADDRESS]` into ACLs. Throws Failure. */
-export async function programAcls([user = '', , , kind, ...rest]: readonly string[]): Promise<readonly Grant[]> {
+export async function programAcls(words: readonly string[]): Promise<readonly Grant[]> {
+  return (await derive(words)).flatMap(({ scope, ...grant }) => (scope === 'former' ? [] : grant))
+}
+
+/** Like `programAcls`, but separates the ACLs that other applications of the user may need too. */
+export async function removableAcls(words: readonly string[]): Promise<Record<'own' | 'shared', readonly Grant[]>> {
+  const all = await derive(words)
+  return {
+    own: all.flatMap(({ scope, ...grant }) => (scope === undefined ? [] : grant)),
+    shared: all.filter(({ scope }) => scope === undefined),
+  }
+}
+
+async function derive([user = '', , , kind, ...rest]: readonly string[]): Promise<readonly (Grant & Rule)[]> {
   const { resource: named, host } = parseHost(rest)
   const on = named.at(-2) === 'on' ? (named.at(-1) ?? '').split(',').filter((topic) => topic !== '') : []
   const [name, ...more] = on.length > 0 ? named.slice(0, -2) : named
@@ -40,9 +63,13 @@ export async function programAcls([user = '', , , kind, ...rest]: readonly strin
       ? undefined
       : requiredRules[kind as keyof typeof requiredRules]
   if (rulesForKind === undefined || name === undefined || more.length > 0)
-    throw usageFailure('expected "run", then stream, connect or mirror, and a name or file.', example)
-  const all = [...(await rulesForKind(name, on)), ...on.flatMap((topic) => [...reads(topic), ...writes(topic)])]
-  const unique = new Map(all.map((rule) => [JSON.stringify(rule), rule]))
+    throw usageFailure(
+      'expected "run", then stream, connect, mirror-source or mirror-target, and a name or file.',
+      example,
+    )
+  const listed = on.flatMap((topic) => [...reads(topic), ...(kind === 'mirror-source' ? [] : writes(topic))])
+  const all = [...(await rulesForKind(name, on)), ...listed]
+  const unique = new Map(all.map((rule) => [JSON.stringify({ ...rule, scope: undefined }), rule]))
   return [...unique.values()].map((rule) => ({ ...rule, principal: principalOf(user), host }))
 }
 
@@ -50,14 +77,26 @@ const requiredRules = {
   async stream(name: string, on: readonly string[]): Promise<readonly Rule[]> {
     if (!existsSync(name)) {
       if (on.length === 0) throw usageFailure(`cannot determine the topics of stream application "${name}".`, example)
-      return streamRules(name)
+      say(
+        `Without its file, the ACLs of "${name}" lack the permission to delete its internal topics and their records.`,
+      )
+      return scoped('own', streamRules(name), prefixRules(name))
     }
+    if (!/\.sql$/i.test(name)) say(`Executing ${name} to determine its topics.`)
     return (await loadPrograms(name)).graphs.flatMap((graph) => {
       const plan = planOf(graph, () => 1)
       const inputs = plan.parts.flatMap((part) =>
         part.inputs.flatMap(({ kind, topic }) => (kind === 'repartition' ? [] : topic)),
       )
-      return [...streamRules(graph.name), ...inputs.flatMap(reads), ...outputTopics(plan).flatMap(writes)]
+      const internal = internalTopics(graph).flatMap((topic) =>
+        rules('topic', topic, 'create', 'read', 'write', 'delete', 'describeConfigs'),
+      )
+      return [
+        ...scoped('own', streamRules(graph.name), internal),
+        ...scoped('former', prefixRules(graph.name)),
+        ...inputs.flatMap(reads),
+        ...outputTopics(plan).flatMap(writes),
+      ]
     })
   },
 
@@ -72,41 +111,74 @@ const requiredRules = {
         `These ACLs do not cover topics.regex "${regex}", because ACLs match only names and prefixes. List the topics after "on", as in "on orders,payments-*".`,
       )
     const prefix = config['topic.prefix']
+    const sources = [...listed('topic'), ...(prefix === undefined ? [] : [`${prefix}*`])]
+    const routed = routedTopics(config, sources)
+    if (routed.includes('*') && on.length === 0)
+      say('These ACLs do not cover the topics that the transforms choose. List those topics after "on".')
     return [
       ...rules('group', 'connect-cluster', 'read'),
-      ...rules('group', config['consumer.override.group.id'] ?? `connect-${connector}`, 'read'),
-      ...rules('transactionalId', `connect-cluster-${connector}-*`, 'write'),
+      ...scoped(
+        'own',
+        rules('group', config['consumer.override.group.id'] ?? `connect-${connector}`, 'read'),
+        rules('transactionalId', `connect-cluster-${connector}-*`, 'write'),
+      ),
       ...['configs', 'offsets', 'status'].flatMap((topic) =>
         rules('topic', `connect-${topic}`, 'create', 'read', 'write'),
       ),
       ...listed('topics').flatMap(reads),
-      ...[...listed('topic'), ...listed('errors.deadletterqueue.topic.name')].flatMap(writes),
-      ...(prefix === undefined ? [] : writes(`${prefix}*`)),
+      ...[...routed.filter((topic) => topic !== '*'), ...listed('errors.deadletterqueue.topic.name')].flatMap(writes),
     ]
   },
 
-  /** The same rules apply to the source and the target cluster. */
-  async mirror(group: string, on: readonly string[]): Promise<readonly Rule[]> {
-    const topics = on.length === 0 ? ['*'] : on
+  async 'mirror-source'(group: string, on: readonly string[]): Promise<readonly Rule[]> {
     return [
       ...rules('cluster', clusterName, 'describe'),
-      ...rules('group', '*', 'read'),
-      ...rules('transactionalId', `${group}-*`, 'write'),
-      ...topics.flatMap((topic) =>
-        rules('topic', topic, 'read', 'create', 'write', 'alter', 'describeConfigs', 'alterConfigs'),
-      ),
+      ...rules('group', '*', 'describe'),
+      ...scoped('own', rules('group', group, 'read')),
+      ...(on.length === 0 ? ['*'] : on).flatMap((topic) => rules('topic', topic, 'read', 'describeConfigs')),
     ]
+  },
+
+  'mirror-target': mirrorTargetRules,
+
+  /** The rules of the target include those of the source, so this kind works on both clusters. */
+  mirror(group: string, on: readonly string[]): Promise<readonly Rule[]> {
+    say('"run mirror" includes write access, which the source cluster does not need. Use "run mirror-source" there.')
+    return mirrorTargetRules(group, on)
   },
 } as const
 
-/**
- * The rules for a stream application's group, and for its transactional ids and internal topics, which start with
- * `NAME-`.
- */
-function streamRules(name: string): readonly Rule[] {
+async function mirrorTargetRules(group: string, on: readonly string[]): Promise<readonly Rule[]> {
   return [
-    ...rules('group', name, 'read'),
-    ...rules('transactionalId', `${name}-*`, 'write'),
-    ...rules('topic', `${name}-*`, 'create', 'read', 'write', 'describeConfigs'),
+    ...rules('cluster', clusterName, 'describe'),
+    ...rules('group', '*', 'read'),
+    ...scoped('own', rules('transactionalId', `${group}-*`, 'write')),
+    ...(on.length === 0 ? ['*'] : on).flatMap((topic) =>
+      rules('topic', topic, 'read', 'create', 'write', 'alter', 'describeConfigs', 'alterConfigs'),
+    ),
   ]
+}
+
+/** The rules for a stream application's group, which a reset deletes, and for its transactional ids. */
+function streamRules(name: string): readonly Rule[] {
+  return [...rules('group', name, 'read', 'delete'), ...rules('transactionalId', `${name}-*`, 'write')]
+}
+
+/** The rules for internal topics whose names are unknown. Other topics may have this prefix, so they omit Delete. */
+function prefixRules(name: string): readonly Rule[] {
+  return rules('topic', `${name}-*`, 'create', 'read', 'write', 'describeConfigs')
+}
+
+/** A join repartitions the input with fewer partitions. The counts can change, so this function tries many of them. */
+function internalTopics(graph: Graph): readonly string[] {
+  const random = mulberry32(1)
+  const plans = Array.from({ length: 256 }, (_, round) => {
+    try {
+      return planOf(graph, () => 1 + (random() % (1 + (round % 8)))).topics
+    } catch (error) {
+      if (error instanceof ProgramError) return []
+      throw error
+    }
+  })
+  return [...new Set(plans.flat().map(({ name }) => name))]
 }

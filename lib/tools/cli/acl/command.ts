@@ -2,7 +2,7 @@
 import type { CliCommand } from '../shared/base-command.ts'
 
 const grammar = 'USER to OPERATION[,…] RESOURCE [from ADDRESS]'
-const runGrammar = 'USER to run stream|connect|mirror FILE|NAME [on TOPIC,…]'
+const runGrammar = 'USER to run stream|connect|mirror-source|mirror-target FILE|NAME [on TOPIC,…]'
 
 export function addAcl(program: CliCommand): void {
   const acl = program
@@ -15,6 +15,9 @@ export function addAcl(program: CliCommand): void {
     .argument('<words...>', `${grammar}, or ${runGrammar}`)
     .dryRunOption()
     .clientOptions()
+    .note(
+      '"run stream" executes a JavaScript file with your privileges. For an untrusted one, pass its name and topics.',
+    )
     .examples(
       'samsa acl allow app to write orders',
       'samsa acl allow billing to read topic "orders-*"',

@@ -17,6 +17,7 @@ import { Standbys } from './standbys.ts'
 import { collectShapes, compareShapes, lastShapes, type StateShapes } from './state-shapes.ts'
 import { fetchNotes, hasRoomFor } from './task-notes.ts'
 import { Worker } from './worker.ts'
+import { showingDenials } from '../../../client/background-denials.ts'
 import { noteFirstCommit, requireFirstRun } from './lost-offsets.ts'
 import { createDirectory, flushPath } from '../../../platform/durable-files.ts'
 
@@ -55,15 +56,16 @@ export async function runTasks(graph: Graph, settings: RunSettings): Promise<voi
     }
 }
 
-async function createStateFolder(folder: string): Promise<void> {
-  await createDirectory(folder)
+async function createStateFolder(folder: string, mode: number): Promise<void> {
+  await createDirectory(folder, mode)
   await writeFile(join(folder, '.gitignore'), '*\n')
   await flushPath(join(folder, '.gitignore'))
 }
 
 /** Runs the program with one plan. Throws PartitionsAddedError when the plan has to be rebuilt. */
 async function runPlan(graph: Graph, settings: RunSettings): Promise<void> {
-  const { stateFolder, hasStandbys, say, warn = say, onRetry, signal } = settings
+  const { stateFolder, hasStandbys, say, warn = say, signal } = settings
+  const onRetry = showingDenials(settings.onRetry, warn)
   const { options, deps: clusterDeps } = settings.cluster
   const connect = (): Cluster => new Cluster({ ...options, allowAutoTopicCreation: true }, clusterDeps)
   const [cluster, changelogCluster] = [connect(), connect()]
@@ -72,7 +74,7 @@ async function runPlan(graph: Graph, settings: RunSettings): Promise<void> {
   try {
     const folder = join(stateFolder, graph.name)
     const { plan, isTransactional } = await prepare(cluster, await planIn(cluster, graph), folder, settings)
-    await createStateFolder(stateFolder)
+    await createStateFolder(stateFolder, clusterDeps.login === undefined ? 0o777 : 0o700)
     database = await StateDatabase.openFree(folder, clock, random)
     const changelogs = new ChangelogReader(
       changelogCluster,

@@ -31,7 +31,7 @@ t.test('derives ACLs for the topics in the application file or on the command li
   )
   includes(await rulesOf('mirror', 'copies'), 'write transactional-id copies-*', 'read topic *')
   await assertRejects(t, rulesOf('stream', 'fraud'), /cannot determine the topics of stream application "fraud"/)
-  await assertRejects(t, rulesOf('party', 'fraud'), /expected "run", then stream, connect or mirror/)
+  await assertRejects(t, rulesOf('party', 'fraud'), /expected "run", then stream, connect, mirror-source or/)
 })
 
 t.test('warns about topics.regex unless the command lists the topics', async (t) => {
