@@ -34,6 +34,8 @@ export interface PageRun {
   readonly instead?: Readonly<Record<string, string>>
   /** Commands that cannot run in a test, with the reason. */
   readonly omitted?: Readonly<Record<string, string>>
+  /** Whether new clusters get `--secure`. */
+  readonly isSecure?: boolean
   /** Runs all `samsa` commands on another system. */
   readonly system?: OtherSystem
 }
@@ -49,11 +51,11 @@ const printsRecords = /\b(?:samsa (?:consume|sql)|wc -l)\b/
 const slowWritesNotice = /^samsa: the cluster stores only .*\n/m
 
 /** Wrapper scripts that give a new cluster free ports and its configs, and make `npx` skip the package lookup. */
-const commands = ({ system, configs = patientDetectors }: PageRun) => ({
+const commands = ({ system, isSecure, configs = patientDetectors }: PageRun) => ({
   samsa: `#!/bin/sh
 case "$1 $*" in
   *--port*) ;;
-  up*) [ -e .samsa/cluster.json ] || set -- "$@" --port 0 ${setOptions(configs)} ;;
+  up*) [ -e .samsa/cluster.json ] || set -- "$@" --port 0 ${setOptions(configs)}${isSecure ? ' --secure' : ''} ;;
 esac
 exec ${system === undefined ? `"${process.execPath}" "${program}"` : `"${system.launcher}"`} "$@"
 `,
@@ -193,7 +195,9 @@ export async function runPage(t: Test, path: string, page: PageRun): Promise<voi
   for (const command of run) {
     const file = /^cat (\S+)$/.exec(command.text)?.[1]
     if (file !== undefined) await writeFile(join(work, file), command.output ?? '')
-    await check(t, shell, command, instead[command.text] ?? command.text)
+    // A secure cluster prints further lines when it starts.
+    const shown = page.isSecure && command.text.startsWith('samsa up') ? { text: command.text } : command
+    await check(t, shell, shown, instead[command.text] ?? command.text)
   }
   t.comment(`${path}: ${run.length} of ${found.length} commands`)
 }

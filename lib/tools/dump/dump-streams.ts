@@ -14,10 +14,10 @@ interface NodeZstd {
 }
 
 /** Writes chunks to a file, or to standard output for `-`. Throws Failure. */
-export async function writeChunks(chunks: AsyncIterable<Buffer>, file: string): Promise<void> {
+export async function writeChunks(chunks: AsyncIterable<Buffer>, file: string, mode = 0o666): Promise<void> {
   const transform = compressor(file)
   const isStandard = file === '-'
-  const output: Writable = isStandard ? process.stdout : createWriteStream(file)
+  const output: Writable = isStandard ? process.stdout : createWriteStream(file, { mode })
   let failure: unknown
   output.once('error', (error) => (failure = error))
   try {

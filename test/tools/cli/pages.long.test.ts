@@ -3,6 +3,7 @@ import t from 'tap'
 import { kafkaDetectors } from '../../support/failure-detectors.ts'
 import { type PageRun, runPage } from '../../support/page-run.ts'
 import { pageSection } from '../../support/pages.ts'
+import { chooseSeed } from '../../support/seed.ts'
 
 // The pages run concurrently, because they spend most of their time waiting for nodes.
 t.jobs = 3
@@ -174,4 +175,21 @@ ${firstProgram('docs/test/temporary-clusters.md', '## Inject faults')}`,
   },
 }
 
-for (const [path, page] of Object.entries(pages)) t.test(path, { buffered: true }, (t) => runPage(t, path, page))
+const isOnlySecure = process.env['PAGES'] === 'secured'
+for (const [path, page] of isOnlySecure ? [] : Object.entries(pages))
+  t.test(path, { buffered: true }, (t) => runPage(t, path, page))
+
+/** The pages whose commands find their credentials in the cluster's folder. The seed selects one of them. */
+const securable = [
+  'docs/start/topics.md',
+  'docs/operate/backup.md',
+  'docs/start/tutorial.md',
+  'docs/operate/upgrading.md',
+  'docs/develop/consumer-groups.md',
+  'docs/operate/explain.md',
+  'docs/test/cluster-faults.md',
+  'docs/test/timeouts-and-retries.md',
+  'docs/reference/command-conventions.md',
+]
+for (const path of isOnlySecure ? securable : [securable[chooseSeed() % securable.length]])
+  t.test(`${path}, secured`, { buffered: true }, (t) => runPage(t, path, { ...pages[path], isSecure: true }))

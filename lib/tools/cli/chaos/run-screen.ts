@@ -3,7 +3,7 @@ import type { FaultEvent, HealedEvent } from '../../chaos/core/events.ts'
 import type { ProcessState } from '../../chaos/deps.ts'
 import type { Phase, RunView } from '../../chaos/run.ts'
 import { count, duration, plural } from '../../../common/quantities.ts'
-import { cutOff, say, styled, table } from '../shared/output.ts'
+import { cutOff, say, forStream, styled, table } from '../shared/output.ts'
 
 /** The current state of a run and its cluster. */
 export interface ScreenView extends RunView {
@@ -60,7 +60,7 @@ export class ChaosScreen {
     // A wrapped line would move all lines below it.
     const cut = lines.map((line) => cutOff(line, width))
     const up = this.#drawnLines > 0 ? `\x1b[${this.#drawnLines}A` : ''
-    process.stderr.write(`${up}${cut.map((line) => `\x1b[2K${line}\n`).join('')}\x1b[J`)
+    process.stderr.write(`${up}${cut.map((line) => `\x1b[2K${forStream(line, process.stderr)}\n`).join('')}\x1b[J`)
     this.#drawnLines = lines.length
   }
 

@@ -6,6 +6,7 @@ import type { Cluster } from '../../../client/cluster.ts'
 import { decodedBatch, type FetchedBatch } from '../../../client/consumer/fetched-batches.ts'
 import { type Range, rangesFrom, readBatches, type Start, wholeRanges } from '../../../client/consumer/ranges.ts'
 import type { RecordChange } from '../../../client/producer/copy-records.ts'
+import { connectTcp } from '../../../client/tcp.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import { failureOf, noSuchTopic, usageFailure } from '../../common/failure.ts'
 import { bytes, duration, plural } from '../../../common/quantities.ts'
@@ -51,7 +52,8 @@ export async function dump(names: readonly string[], flags: DumpFlags): Promise<
     const startedAt = performance.now()
     const topics = flags.all === true ? null : names
     const gap = topics === null ? await topicsGap(cluster, 'userTopics', timeoutMs) : undefined
-    await writeChunks(dumpChunks(cluster, topics, span, flags.format, change, timeoutMs, tally), flags.to)
+    const mode = cluster.deps.login === undefined && cluster.deps.connect === connectTcp ? 0o666 : 0o600
+    await writeChunks(dumpChunks(cluster, topics, span, flags.format, change, timeoutMs, tally), flags.to, mode)
     const { records } = tally
     const ms = performance.now() - startedAt
     if (flags.json === true) printJson({ file: flags.to, records, bytes: tally.bytes, incomplete: gap?.message })

@@ -57,12 +57,15 @@ export async function http(flags: HttpFlags): Promise<void> {
     const names = clusters.map(({ name, readOnly }) => (readOnly ? `${name} (read-only)` : name))
     say(`Serving ${names.join(', ')} until Ctrl-C.`)
   }
-  if (
-    flags.login !== true &&
-    !isLoopback({ host }) &&
-    (flags.profile ?? flags.commandConfig ?? further[0]) !== undefined
-  )
-    say(`samsa: warning: every client that can reach ${url} acts with your credentials. Add --login to prevent that.`)
+  const warning = sharingWarning(flags, url)
+  if (warning !== undefined) say(warning)
   await interruption()
   listener.stop()
+}
+
+/** Returns a warning if other machines can use the credentials that the flags name. */
+export function sharingWarning(flags: HttpFlags, url: string): string | undefined {
+  const hasCredentials = (flags.profile ?? flags.commandConfig ?? flags.withProfile?.[0]) !== undefined
+  if (flags.login === true || isLoopback(flags) || !hasCredentials) return undefined
+  return `samsa: warning: every client that can reach ${url} acts with your credentials. Add --login to prevent that.`
 }

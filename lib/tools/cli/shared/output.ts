@@ -10,10 +10,13 @@ import { visible } from '../../common/visible-text.ts'
 /** Styles that the output uses. */
 export type Style = 'bold' | 'dim' | 'green' | 'yellow' | 'red'
 
+/** Parameters that terminals ignore. They tell the sequences of `styled` from sequences that a name contains. */
+const ownMark = Array.from({ length: 3 }, () => `;${1000 + Math.floor(Math.random() * 9000)}`).join('')
+
 /** Styles `text` if `stream` is a terminal and NO_COLOR is not set. */
 export function styled(text: string, style: Style, stream: NodeJS.WriteStream = process.stdout): string {
   const hasColours = stream.isTTY && (process.env['NO_COLOR'] ?? '') === '' && process.env['TERM'] !== 'dumb'
-  return hasColours ? styleText(style, text) : text
+  return hasColours ? styleText(style, ' ').replaceAll('m', `${ownMark}m`).split(' ').join(text) : text
 }
 
 /**
@@ -22,8 +25,8 @@ export function styled(text: string, style: Style, stream: NodeJS.WriteStream = 
  */
 export function forStream(text: string, { isTTY }: Pick<NodeJS.WriteStream, 'isTTY'>): string {
   if (!isTTY) return text
-  return text.replace(/(?![\t\n]|\r\n)(\p{Cc})(\[(?:1|2|22|3[1239])m)?/gu, (whole, control: string, style?: string) =>
-    control === '\x1b' && style !== undefined ? whole : visible(whole),
+  return text.replace(/\x1b\[\d+((?:;\d{4}){3})m|(?![\t\n]|\r\n)\p{Cc}/gu, (whole, mark?: string) =>
+    mark === ownMark ? whole.replace(mark, '') : visible(whole),
   )
 }
 
@@ -61,7 +64,11 @@ export function reportFailure(failure: Failure, flags: { readonly verbose?: bool
 }
 
 /** Formats rows as columns under a heading. Columns of numbers are aligned to the right. */
-export function table(heading: readonly string[], rows: readonly (readonly (string | number)[])[]): string {
+export function table(heading: readonly string[], given: readonly (readonly (string | number)[])[]): string {
+  // A line break in a name would forge a row.
+  const inOneLine = (cell: string | number): string | number =>
+    typeof cell === 'string' ? cell.replaceAll(/[\t\r\n]/g, (blank) => JSON.stringify(blank).slice(1, -1)) : cell
+  const rows = process.stdout.isTTY ? given.map((row) => row.map(inOneLine)) : given
   const width = (cell: string | number): number => stripVTControlCharacters(String(cell)).length
   const columns = heading.map((name, index) => ({
     width: rows.reduce((widest, row) => Math.max(widest, width(row[index] ?? '')), name.length),

@@ -24,6 +24,7 @@ import { exitCodeOfWarnings } from './shared-view.ts'
 import { isSlowness, type Problem } from '../../../common/health/problem.ts'
 import { describeFullDisks } from '../../../common/health/node-conditions.ts'
 import { advertisedAddresses } from '../../local-cluster/node-config.ts'
+import { requireAdminAccess } from '../../local-cluster/rejected-admin.ts'
 import { scrubNotes } from './scrub-notes.ts'
 
 /** Shows every node. The exit code is 3 if a node or the quorum is down, and 1 if a node is slow or impaired. */
@@ -39,6 +40,7 @@ export async function status(given: StatusFlags): Promise<number> {
 async function localStatus(flags: StatusFlags): Promise<number> {
   const state = await requireState(flags.dir)
   const view = await viewCluster(state, flags.timeout * 1000)
+  if (view.quorum === null && view.nodes.some(({ pid }) => pid !== null)) await requireAdminAccess(state, 1000)
   const advertised = advertisedAddresses(state)
   if (flags.json === true) printJson({ ...view, advertised })
   else show(view, advertised?.bootstrap, flags)

@@ -29,6 +29,7 @@ export const declareUp = (program: CliCommand) =>
     .option(...hostOption)
     .option(...advertiseOption)
     .option('--secure', 'enable TLS and authentication, with the users "admin" for samsa and "app" for applications')
+    .option('--reset-admin', 'give the user "admin" of a stopped secure cluster a new password, without the old one')
     .option('--set <key=value>', 'Kafka broker config to set on every node; can be repeated', configEntry)
     .option('--topics <file>', 'create and change topics as "samsa topic apply FILE" does, when the nodes are ready')
     .option('--from <name>', 'start a copy of a cluster saved with "samsa save"')

@@ -1,9 +1,10 @@
 /**
- * Replaces credentials that an earlier release had not flushed before a power loss. The nodes store only hashes, so
- * they run once with the admin's new password in their configs, as when a first user is created
+ * Replaces a lost password, or credentials that an earlier release had not flushed before a power loss. The nodes store
+ * only hashes, so they run once with the admin's new password in their configs, as when a first user is created
  * (docs/operate/security.md).
  */
 import { randomBytes } from 'node:crypto'
+import { existsSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { setPassword } from '../../../client/admin/users.ts'
 import { flushPath } from '../../../platform/durable-files.ts'
@@ -40,15 +41,8 @@ export async function rebuildCredentials(
   timeoutMs: number,
 ): Promise<ClusterState> {
   const { dir } = state
-  const ids = state.nodes.map(({ id }) => id)
-  if (running.size > 0)
-    throw new Failure(
-      exit.conflict,
-      `the lost credentials in ${securityPath(dir)} cannot be replaced while nodes run.`,
-      {
-        advice: `Run "samsa down${dirFlag(dir)}", and try again.`,
-      },
-    )
+  if (existsSync(adminOnlyPath(dir))) return resetAdmin(state, running, timeoutMs)
+  requireStopped(dir, running)
   say(`Credentials in ${securityPath(dir)} are empty, probably because of a power loss. Replacing them.`)
   const password = (await passwordOf(dir, adminUser)) ?? newPassword()
   const passwords = { [adminUser]: password, [appUser]: (await passwordOf(dir, appUser)) ?? newPassword() }
@@ -57,6 +51,46 @@ export async function rebuildCredentials(
   const authority = await usableAuthority(state)
   await createUsers(dir, authority, passwords)
   await prepareSecurity(state)
+  const started = await storePasswords(state, authority, passwords, timeoutMs)
+  say(`Update your applications with the output of "samsa user settings ${appUser}${dirFlag(dir)}".`)
+  return started
+}
+
+/** While this file exists, the repetition of an interrupted reset leaves the other users alone. */
+const adminOnlyPath = (dir: string): string => `${passwordResetPath(dir)}-admin`
+
+/** Like `rebuildCredentials`, but only gives the admin a new password. It also recreates a deleted admin. */
+export async function resetAdmin(
+  state: ClusterState,
+  running: ReadonlySet<number>,
+  timeoutMs: number,
+): Promise<ClusterState> {
+  const { dir } = state
+  requireStopped(dir, running)
+  const password = newPassword()
+  await writePrivate(adminOnlyPath(dir), adminUser)
+  await writePrivate(passwordResetPath(dir), password)
+  const started = await storePasswords(state, await usableAuthority(state), { [adminUser]: password }, timeoutMs)
+  say(`The new password of "${adminUser}" is in ${clientConfigPath(dir, adminUser)}.`)
+  return started
+}
+
+function requireStopped(dir: string, running: ReadonlySet<number>): void {
+  if (running.size === 0) return
+  throw new Failure(exit.conflict, `the lost credentials in ${securityPath(dir)} cannot be replaced while nodes run.`, {
+    advice: `Run "samsa down${dirFlag(dir)}", and try again.`,
+  })
+}
+
+async function storePasswords(
+  state: ClusterState,
+  authority: string,
+  passwords: Readonly<Record<typeof adminUser, string>>,
+  timeoutMs: number,
+): Promise<ClusterState> {
+  const { dir } = state
+  const ids = state.nodes.map(({ id }) => id)
+  const password = passwords[adminUser]
   await writePrivate(clientConfigPath(dir, adminUser), javaSettings({ user: adminUser, password, authority }, 'PLAIN'))
   const started = await startNodes(state, ids)
   try {
@@ -70,8 +104,8 @@ export async function rebuildCredentials(
   }
   await updateStoredPassword(dir, adminUser, password)
   await rm(passwordResetPath(dir))
+  await rm(adminOnlyPath(dir), { force: true })
   await flushPath(securityPath(dir))
-  say(`Update your applications with the output of "samsa user settings ${appUser}${dirFlag(dir)}".`)
   return started
 }
 

@@ -132,6 +132,8 @@ async function startDownNodes(dir: string, flags: UpFlags): Promise<Launch> {
   if (existing !== undefined && running.size === 0) rejectLostQuorum(existing, flags)
   const planned = existing === undefined ? await newCluster(dir, flags) : await changedCluster(existing, running, flags)
   for (const id of flags.only ?? []) requireNode(planned, id)
+  if (flags.resetAdmin === true && existing?.secure !== true)
+    throw usageFailure('--reset-admin needs a cluster that was created with "samsa up --secure".')
   if (flags.set !== undefined) await validateConfigs(planned)
   if (previous === undefined) await writeGitignore(dir)
   const state = planned.secure === true ? await withCredentials(planned, running, flags) : planned
@@ -155,6 +157,8 @@ async function withCredentials(
   if (await hasLostCredentials(state.dir))
     return (await import('./rebuilt-credentials.ts')).rebuildCredentials(state, running, flags.timeout * 1000)
   await prepareSecurity(state)
+  if (flags.resetAdmin === true)
+    return (await import('./rebuilt-credentials.ts')).resetAdmin(state, running, flags.timeout * 1000)
   return state
 }
 

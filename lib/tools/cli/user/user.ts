@@ -11,6 +11,7 @@ import { exit, Failure, similarName } from '../../common/failure.ts'
 import { print, printJson, say, table } from '../shared/output.ts'
 import { readPassword } from './password.ts'
 import { updateStoredPassword } from '../../local-cluster/prepare-security.ts'
+import { resetAdvice } from '../../local-cluster/rejected-admin.ts'
 import { unlessAlreadyDone } from '../../common/change.ts'
 
 async function findUser(cluster: Cluster, name: string, timeoutMs: Millis): Promise<User | undefined> {
@@ -90,6 +91,11 @@ export async function userDelete(name: string, flags: DryRunFlags): Promise<void
   return withCluster(flags, async (cluster, timeoutMs) => {
     const user = await findUser(cluster, name, timeoutMs)
     if (user === undefined) throw noUser(name)
+    if (name === cluster.deps.login?.user) {
+      const { state } = await bootstrapOf(flags)
+      const advice = state?.secure === true && name === 'admin' ? ` ${resetAdvice(state.dir)}` : ''
+      say(`samsa: warning: your commands authenticate as "${name}", so they fail once that user is deleted.${advice}`)
+    }
     if (flags.dryRun === true) return preview(name, `delete user ${name}.`, [permission], flags)
     await unlessAlreadyDone('RESOURCE_NOT_FOUND', deleteUser(cluster, user, timeoutMs))
     if (flags.json === true) printJson({ name })

@@ -1,5 +1,5 @@
 /** Tests `samsa up --secure`: the first start, authentication, and the files that hold secrets. */
-import { readdirSync, readFileSync, statSync } from 'node:fs'
+import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import t, { type Test } from 'tap'
@@ -93,4 +93,20 @@ t.test('up --secure enables TLS, authentication and ACLs, and keeps secrets priv
   assertMatch(t, await run('topic list'), /^t /m, 'samsa knows the new password of its own user')
   assertMatch(t, await run('cert renew'), /Node 1: valid until \d{4}-/)
   assertMatch(t, JSON.parse(await run('status --json')), { nodes: [{ certificateDays: 799 }] })
+
+  await run('dump t --to t.jsonl')
+  const modes = ['cluster/node-1', 'cluster/node-1.log', 't.jsonl'].map(
+    (path) => statSync(join(folder, path)).mode & 0o77,
+  )
+  t.strictSame(modes, [0, 0, 0], 'only the owner reads records and logs')
+
+  await run('user delete app')
+  assertMatch(t, await run('user delete admin'), /warning: your commands authenticate as "admin"[^]*Deleted user/)
+  for (const command of ['status', 'up'])
+    assertMatch(t, await run(command, 4), /rejects the password of "admin"[^]*samsa up --reset-admin/)
+  await run('down')
+  rmSync(join(security, 'admin.properties'))
+  await run('up --reset-admin --timeout 90')
+  assertMatch(t, JSON.parse(await run('user list --json')), { users: [{ name: 'admin' }, { name: 'billing' }] })
+  assertMatch(t, await run('consume t --exit-at-end'), /^hello$/m)
 })
