@@ -140,7 +140,8 @@ export class Connection {
     })
     try {
       await connection.#negotiate()
-      if (deps.login !== undefined) await connection.#startAuthentication(deps.login)
+      if (deps.login !== undefined && connection.#channel.isAuthenticated !== true)
+        await connection.#startAuthentication(deps.login)
       return connection
     } catch (error) {
       connection.close()
@@ -437,8 +438,11 @@ export class Connection {
     }
     const pending = this.#pending[0]
     const during = pending === undefined ? '' : ` before it responded to ${pending.api.name} v${pending.version}`
-    const expected = pending?.api === apiVersions ? 'TLS' : 'SASL authentication, or be cut off from its cluster'
-    const hint = this.#isServed || pending === undefined ? '' : `; it may expect ${expected}`
+    const cause =
+      pending?.api === apiVersions
+        ? (this.#channel.rejectionHint?.() ?? 'it may expect TLS')
+        : 'it may expect SASL authentication, or be cut off from its cluster'
+    const hint = this.#isServed || pending === undefined ? '' : `; ${cause}`
     this.#fail(new ClientError('closed', `Broker ${this.address} closed the connection${during}${hint}.`, error))
   }
 

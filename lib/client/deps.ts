@@ -15,6 +15,10 @@ export interface ChannelListener {
 
 /** A byte stream to a broker. */
 export interface Channel {
+  /** True once connected if the broker already knows the principal, so that SASL is skipped. */
+  readonly isAuthenticated?: boolean
+  /** Explains why a broker may have closed the channel before its first response. */
+  readonly rejectionHint?: () => string
   /**
    * Writes the buffers in one flush; they must not be modified afterwards. `sent` is called once the operating system
    * has accepted all of them, or never.

@@ -41,11 +41,27 @@ export function connectorWithTls(tls: TlsOptions): Connect {
     const socket = connectTls({ ...address, ...options, ...serverNameOptions(address.host), ...checks, secureContext })
     // `tls.connect` ignores these two options in some versions of Node.js.
     socket.setNoDelay(true).setKeepAlive(true, keepAliveMs)
-    return channelOver(socket, 'secureConnect', listener)
+    let validTo: string | undefined
+    if ((tls.cert ?? tls.pfx) !== undefined)
+      socket.once('secureConnect', () => (validTo = socket.getX509Certificate()?.validTo))
+    return { ...channelOver(socket, 'secureConnect', listener), rejectionHint: () => rejectionHint(validTo) }
   }
 }
 
-function channelOver(socket: Socket, connected: 'connect' | 'secureConnect', listener: ChannelListener): Channel {
+/** Node.js servers send no alert when they reject a certificate, so the client must infer the reason. */
+function rejectionHint(validTo: string | undefined): string {
+  if (validTo === undefined) return 'it may require a client certificate'
+  return Date.parse(validTo) < Date.now()
+    ? `the client certificate expired on ${validTo}`
+    : 'it may have rejected the client certificate, in which case its log has the reason'
+}
+
+/** Wraps a socket that emits the event `connected` when it is ready. */
+export function channelOver(
+  socket: Socket,
+  connected: 'connect' | 'secureConnect',
+  listener: ChannelListener,
+): Channel {
   let failure: Error | undefined
   socket.on(connected, () => listener.onConnect())
   socket.on('data', (chunk: Buffer) => listener.onData(chunk))

@@ -16,11 +16,22 @@ const element = new RegExp(
 
 /** Parses the `name="value"` options. Text in a comment or a quoted value is never mistaken for another option. */
 export function jaasOptions(text: string): ReadonlyMap<string, string> {
-  return new Map(
-    [...text.matchAll(element)].flatMap(([, name = '', value]) =>
-      value === undefined ? [] : [[unquote(name), unquote(value)]],
-    ),
-  )
+  return new Map([...jaasReadings(text)].map(([name, [value]]) => [name, value]))
+}
+
+/**
+ * Like `jaasOptions`, but a value has a second reading if brokers up to 0.7.0 took its single quotes or an adjacent
+ * comment for a part of it. Clients may still send such a password.
+ */
+export function jaasReadings(text: string): ReadonlyMap<string, readonly [string, ...string[]]> {
+  const options = new Map<string, [string, ...string[]]>()
+  for (const { 0: whole, 1: name = '', 2: value, index } of text.matchAll(element)) {
+    if (value === undefined) continue
+    const [literal = ''] = /^[^\s;"]+/.exec(text.slice(index + whole.length - value.length)) ?? []
+    const isAmbiguous = literal.length >= value.length && literal !== unquote(value)
+    options.set(unquote(name), isAmbiguous ? [unquote(value), literal] : [unquote(value)])
+  }
+  return options
 }
 
 function unquote(text: string): string {

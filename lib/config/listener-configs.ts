@@ -1,6 +1,6 @@
 /** Per-listener configs. As in Kafka, `listener.name.NAME.KEY` overrides KEY. */
 import { type ConfigValues, parseValue } from './define.ts'
-import { jaasOptions } from './jaas.ts'
+import { jaasReadings } from './jaas.ts'
 import { parseProtocolMap } from './listeners.ts'
 import { saslConfigs } from './sasl-configs.ts'
 import { tlsConfigs } from './tls-configs.ts'
@@ -82,9 +82,9 @@ export function listenerConfig(
 export function plainUsers(
   texts: ReadonlyMap<string, string>,
   listener: string,
-): ReadonlyMap<string, string> | undefined {
+): ReadonlyMap<string, readonly string[]> | undefined {
   const jaas = texts.get(`listener.name.${listener.toLowerCase()}.plain.sasl.jaas.config`)
   if (jaas === undefined) return undefined
-  const users = [...jaasOptions(jaas)].filter(([name]) => name.startsWith('user_'))
-  return new Map(users.map(([name, password]) => [name.slice('user_'.length), password]))
+  const users = [...jaasReadings(jaas)].filter(([name]) => name.startsWith('user_'))
+  return new Map(users.map(([name, passwords]) => [name.slice('user_'.length), passwords]))
 }

@@ -277,15 +277,6 @@ export function authenticationListener(config: BrokerConfig): ListenerAddress | 
   return client.find(({ name }) => protocolOf(config, name).sasl) ?? client[0]
 }
 
-/** Whether HTTP clients must authenticate. */
-export function httpRequiresAuthentication(config: BrokerConfig): boolean {
-  const listener = authenticationListener(config)
-  // A dedicated controller has no client listener, so it requires authentication if an authorizer is configured.
-  return listener === undefined
-    ? (config['authorizer.class.name'] ?? '') !== ''
-    : protocolOf(config, listener.name).sasl
-}
-
 /** The listener in `inter.broker.listener.name`, by default the first one; undefined if there is no such listener. */
 export function interBrokerListener(
   config: BrokerConfig,

@@ -146,7 +146,13 @@ export const samsaConfigs = {
   'samsa.http.listener': define(
     'string',
     null,
-    'Address of the HTTP listener, such as `http://127.0.0.1:8080`, which serves the web UI, metrics, health checks and the REST API. With `https://`, it uses the keystore in `listener.name.https.ssl.keystore.*`, or else in `ssl.keystore.*`. It requires authentication if a client listener uses SASL or, on a dedicated controller, if an authorizer is set. It is disabled if not set; `samsa up` sets it.',
+    'Address of the HTTP listener, such as `http://127.0.0.1:8080`, which serves the web UI, metrics, health checks and the REST API. With `https://`, it uses the keystore in `listener.name.https.ssl.keystore.*`, or else in `ssl.keystore.*`. It requires authentication if a client listener uses SASL, if the first one requires certificates or, on a dedicated controller, if an authorizer is set. It is disabled if not set; `samsa up` sets it.',
+  ),
+  'samsa.http.anonymous': define(
+    'string',
+    'refused',
+    'With `allowed`, an HTTP listener that authenticates its clients also serves requests without credentials, as the user ANONYMOUS. Set this while you enable security on a running cluster.',
+    { oneOf: ['refused', 'allowed'] },
   ),
   'samsa.http.allowed.hosts': define(
     'list',

@@ -1,4 +1,6 @@
 /** Dependencies and limits of peer connections. */
+import type { Socket } from 'node:net'
+import type { Delegation } from './delegation.ts'
 import type { Millis, NodeId, Uuid } from '../../common/ids.ts'
 import type { Clock, Logger, Random } from '../../common/deps.ts'
 import type { HistoryCheck } from './peer-history.ts'
@@ -29,6 +31,8 @@ export interface PeerDeps {
    * Returns the response to a frame from a client that is not a node, or undefined to close the connection. May throw.
    */
   readonly respondToNonPeer?: (frame: Buffer) => readonly Buffer[] | undefined
+  /** Takes over a delegated connection. Undefined on a node without a broker. */
+  readonly serveDelegated?: ((socket: Socket, client: Delegation) => void) | undefined
   /** The transport. The default is plain TCP. */
   readonly transport?: PeerTransport | undefined
 }

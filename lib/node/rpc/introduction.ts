@@ -10,6 +10,7 @@ import { BadFrameError, FrameSplitter } from '../../common/frame-splitter.ts'
 import type { DirectoryId, Millis, NodeId } from '../../common/ids.ts'
 import { bool, list, mapped, message, optional, sint32, text, type Type } from '../../common/message.ts'
 import type { Connector } from './connector.ts'
+import { delegationIn } from './delegation.ts'
 import { decodeHello, type Hello } from './handshake.ts'
 import { messageCodec } from './message-codec.ts'
 import { decodeFrame, emptyPayload, encodeFrame, frameKinds, helloMagic, type PeerFrame } from './peer-frames.ts'
@@ -126,6 +127,7 @@ export function watchFirstFrame(socket: Socket, listeners: FirstFrameListeners):
     const chunk = socket.read() as Buffer | null
     if (chunk === null) return
     const frame = firstFrame(chunk)
+    if (frame !== undefined && delegationIn(frame) !== undefined) return void socket.destroy()
     if (frame?.kind === frameKinds.introduction) return listeners.introductionRequested()
     const hello = frame?.kind === frameKinds.hello ? decodeHello(frame.payload.header) : undefined
     if (hello !== undefined) listeners.helloReceived(hello)

@@ -1,10 +1,11 @@
 /** Manages the connections to all other nodes: accepts them, dials them, and routes messages to the right one. */
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net'
-import { parseAddress } from '../../common/address.ts'
+import { type Address, parseAddress } from '../../common/address.ts'
 import { assert } from '../../common/assert.ts'
 import type { Millis, NodeId, Uuid } from '../../common/ids.ts'
 import type { Timer } from '../../common/deps.ts'
 import { Connector } from './connector.ts'
+import { type Delegation, openDelegated } from './delegation.ts'
 import type { Dial } from './dialer.ts'
 import { DuplicateCheck } from './duplicate-check.ts'
 import { FailureLog } from './failure-log.ts'
@@ -39,6 +40,8 @@ export interface PeerNode extends Peers {
    * default timeout is the timeout for connecting.
    */
   askIntroduction(address: string, timeoutMs?: Millis): Promise<Introduction | undefined>
+  /** See `openDelegated`. */
+  delegate(address: Address, client: Delegation): Socket
   /** Returns the cluster ids of the nodes that tried to connect to this node's id between `introduce` and `serve`. */
   callingClusters(): readonly Uuid[]
   readonly clusterMismatch: Pick<ClusterMismatch, 'reason'>
@@ -121,6 +124,10 @@ class PeerConnections implements PeerNode, LinkOwner {
     const result = await askIntroduction(address, this.#connector, timeoutMs)
     this.#logDial(undefined, address, typeof result === 'string' ? { reason: result, rejected: undefined } : undefined)
     return typeof result === 'string' ? undefined : result
+  }
+
+  delegate(address: Address, client: Delegation): Socket {
+    return openDelegated(this.#connector, address, client)
   }
 
   callingClusters(): readonly Uuid[] {

@@ -8,12 +8,13 @@ import {
   type BrokerConfig,
   ConfigError,
   explicit,
-  httpRequiresAuthentication,
   httpListener,
   type HttpListenerSetting,
   httpListenerSettings,
   listenersOf,
 } from '../../config/resolve.ts'
+import { httpSecurity } from '../../config/http-security.ts'
+import { securityWarnings } from './security/setting-warnings.ts'
 import { configKey, type MetadataImage } from '../metadata/image.ts'
 
 /**
@@ -27,6 +28,7 @@ export function checkNewNode(config: BrokerConfig): void {
 /** Warns about configs that are rejected or have no effect. */
 export function reportConfig(config: BrokerConfig, logger: Logger): void {
   warn(auditConfig(config), 'some configs do not take effect as configured', logger)
+  for (const warning of securityWarnings(config)) logger.warn({}, warning)
   const misplaced = misplacedConfigs(config)
   if (misplaced.length > 0)
     logger.warn(
@@ -68,8 +70,9 @@ export function reportOpenListeners(config: BrokerConfig, logger: Logger): void 
 function warnOfOpenHttp(config: BrokerConfig, setting: HttpListenerSetting, logger: Logger): void {
   const http = httpListener(config, setting)
   if (typeof http !== 'object' || isLoopback(http)) return
-  const requiresAuthentication = httpRequiresAuthentication(config)
-  if (requiresAuthentication && http.name === 'HTTPS') return
+  const { allowsAnonymous, saslOf } = httpSecurity(config, http.name)
+  const requiresAuthentication = !allowsAnonymous
+  if (requiresAuthentication && (http.name === 'HTTPS' || saslOf === undefined)) return
   logger.warn(
     { listener: http.name, setting },
     requiresAuthentication

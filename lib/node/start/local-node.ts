@@ -100,7 +100,7 @@ export class LocalNodeView implements LocalNode {
   /** Returns one client endpoint for each broker. */
   #clientEndpoints(): readonly Endpoint[] {
     const forNodes = this.#config['controller.listener.names']
-    return this.#brokers().flatMap(({ endpoints }) =>
+    return this.brokers().flatMap(({ endpoints }) =>
       endpoints.filter(({ listener }) => !isHttpListener(listener) && !forNodes.includes(listener)).slice(0, 1),
     )
   }
@@ -141,7 +141,7 @@ export class LocalNodeView implements LocalNode {
 
   pages(): ReadonlyMap<NodeId, string> {
     return new Map(
-      this.#brokers().flatMap(({ brokerId, endpoints }) => {
+      this.brokers().flatMap(({ brokerId, endpoints }) => {
         const endpoint = endpoints.find(({ listener }) => isHttpListener(listener))
         return endpoint === undefined
           ? []
@@ -198,7 +198,7 @@ export class LocalNodeView implements LocalNode {
     })
   }
 
-  #brokers() {
+  brokers() {
     return [...(this.#parts.quorum?.image.brokers.values() ?? [])]
   }
 }

@@ -39,6 +39,7 @@ import { establishIdentity, isFormatted } from './membership/identity.ts'
 import { handOverDuringMaintenance } from './membership/maintenance-handover.ts'
 import { callVotersWhileLeaderless } from './membership/voter-calls.ts'
 import { peerTransport, tlsListeners } from './security/listener-security.ts'
+import { protectData } from './security/private-data.ts'
 import { watchForLeaks } from './leak-check.ts'
 import { LocalNodeView } from './local-node.ts'
 import { bindPeers } from './listeners/peer-listener.ts'
@@ -132,13 +133,14 @@ async function bindPorts(options: NodeOptions, shutdown: ShutdownStack, ports: S
     random,
     logger,
     respondToNonPeer: (frame) => view.parts.replica && respondToKafkaClient(frame, view.parts.replica),
+    serveDelegated: listeners?.serveDelegated,
     transport: settings.peerListener && peerTransport(config, settings.peerListener.name, clock, logger),
     ...(faults === undefined ? {} : { faults }),
   }
   const peers = await bindPeers(config, peerDeps, options.limits?.peers)
   ports.push(() => peers.stop())
   view.add({ budget, endpoints: listeners?.endpoints ?? [] })
-  const httpDeps = { clock, random, logger, turns, budget }
+  const httpDeps = { clock, random, logger, turns, budget, peers, listeners }
   const http = await bindHttp(config, view, httpDeps)
   ports.push(() => http?.stop())
   await watchCertificates(config, view, shutdown, { clock, logger })
@@ -207,6 +209,7 @@ async function openStorage(context: NodeContext): Promise<NodeStorage> {
   const store = await shutdown.opening(openNodeStore(context), (opened) => opened.close())
   const isNew = !isFormatted(store)
   if (isNew) checkNewNode(config)
+  if ((context.storage ?? 'disk') === 'disk') await protectData(config, isNew ? 'new' : 'existing', logger)
   reportConfig(config, logger)
   reportOpenListeners(config, logger)
   const clusterId = context.clusterId ?? config['cluster.id'] ?? undefined

@@ -44,6 +44,11 @@ export class TlsAcceptor {
     })
     this.#queue = new HandshakeQueue(clock, (socket) => this.#server.emit('connection', socket))
     const limit = new LogLimit(logLinesPerMinute)
+    const logRejected = ({ authorizationError }: TLSSocket, remote: string | undefined): void => {
+      const reason = String(authorizationError)
+      const fields = limit.admit({ remote, reason }, reason, clock.monotonic())
+      if (fields !== undefined) logger.warn(fields, 'closing connection: its certificate was rejected')
+    }
     this.#server.on('secureConnection', (socket) => {
       const secured = this.#handshakes.get(addressOf(socket))
       let principal: string | undefined
@@ -53,11 +58,16 @@ export class TlsAcceptor {
         logger.error({ remote: socket.remoteAddress, err: error }, 'cannot read the certificate of a client')
       }
       if (secured !== undefined && principal !== undefined) return secured(socket, principal)
-      const fields = limit.admit({ remote: socket.remoteAddress }, 'certificate', clock.monotonic())
-      if (fields !== undefined) logger.warn(fields, 'closing connection: its certificate does not map to a user')
+      const remote = socket.remoteAddress
       socket.on('error', () => undefined).destroy()
+      if (isRejected(socket)) return logRejected(socket, remote)
+      const fields = limit.admit({ remote }, 'certificate', clock.monotonic())
+      if (fields !== undefined) logger.warn(fields, 'closing connection: its certificate does not map to a user')
     })
-    this.#server.on('tlsClientError', (error: NodeJS.ErrnoException, { remoteAddress: remote }) => {
+    this.#server.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
+      // A closed TLS socket has forgotten its address, but the accepted socket beneath it has not.
+      const remote = socket.remoteAddress ?? (socket as { readonly _parent?: Socket })._parent?.remoteAddress
+      if (isRejected(socket)) return logRejected(socket, remote)
       // This is how health checks and port scans disconnect, so it is not worth a warning.
       if (error.code === 'ECONNRESET') return logger.debug({ remote }, 'connection closed before its TLS handshake')
       const reason = error.message
@@ -106,6 +116,8 @@ export class TlsAcceptor {
     return socket.authorized ? this.#options.principalOf(subject) : undefined
   }
 }
+
+const isRejected = (socket: TLSSocket): boolean => Boolean(socket.authorizationError)
 
 /**
  * Identifies a connection. It includes the local address, because a client can use one port for two local addresses.

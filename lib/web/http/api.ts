@@ -24,6 +24,7 @@ import { registryRoutes } from './registry/routes.ts'
 import { restConsumerRoutes } from './rest/consumer-routes.ts'
 import { restFailureOf } from './rest/failure.ts'
 import { plainType } from './rest/formats.ts'
+import { Instances } from './rest/instances.ts'
 import { restTopicRoutes } from './rest/topic-routes.ts'
 import { HealthWatch } from './live/health-watch.ts'
 import { onlyReads } from './effects.ts'
@@ -33,22 +34,28 @@ import { protoRoutes } from './api/protos.ts'
 export class Api {
   readonly kafka: Kafka
   readonly app: Hono
+  readonly consumers: Instances
   readonly #stopped = new AbortController()
 
   /** `token` is the secret that clients must present to inject faults. */
   constructor(options: HttpOptions, deps: HttpDeps, token: string) {
     this.kafka = new Kafka(options, deps)
-    this.app = createRoutes(options, this.kafka, this.#stopped.signal, token)
+    this.consumers = new Instances(this.kafka, this.#stopped.signal)
+    this.app = createRoutes(options, this, this.#stopped.signal, token)
+  }
+
+  endStreams(): void {
+    this.#stopped.abort()
   }
 
   /** Ends all open streams and closes the connections to the cluster. */
   close(): void {
-    this.#stopped.abort()
+    this.endStreams()
     this.kafka.close()
   }
 }
 
-function createRoutes(options: HttpOptions, kafka: Kafka, stopped: AbortSignal, token: string): Hono {
+function createRoutes(options: HttpOptions, { kafka, consumers }: Api, stopped: AbortSignal, token: string): Hono {
   const app = createApp(options, kafka.deps.logger)
   if (options.console?.current.readOnly === true) app.use(onlyReads(options.console.current))
   if (options.isRegistryOnly === true) return app.route('/', registryRoutes(options, kafka))
@@ -57,7 +64,7 @@ function createRoutes(options: HttpOptions, kafka: Kafka, stopped: AbortSignal, 
   const streams = { stopped, logger: kafka.deps.logger }
   app.route('/', metricsRoutes(options, kafka, topology, health, streams))
   app.route('/', recordStreamRoutes(kafka, streams))
-  app.route('/', restApi(kafka, stopped))
+  app.route('/', restApi(kafka, consumers))
   app.route('/api', clusterRoutes(options, kafka, health))
   app.route('/api', topicRoutes(kafka, topology))
   app.route('/api', recordRoutes(kafka, stopped))
@@ -78,7 +85,7 @@ function createRoutes(options: HttpOptions, kafka: Kafka, stopped: AbortSignal, 
 }
 
 /** Creates the Kafka REST Proxy API (v2), which has its own error format. */
-function restApi(kafka: Kafka, stopped: AbortSignal): Hono {
+function restApi(kafka: Kafka, consumers: Instances): Hono {
   const rest = new Hono()
   rest.onError((thrown, context) => {
     const failure = restFailureOf(thrown)
@@ -87,6 +94,6 @@ function restApi(kafka: Kafka, stopped: AbortSignal): Hono {
     return context.body(JSON.stringify(errorBody), failure.status, { 'Content-Type': plainType })
   })
   rest.route('/', restTopicRoutes(kafka))
-  rest.route('/consumers', restConsumerRoutes(kafka, stopped))
+  rest.route('/consumers', restConsumerRoutes(kafka, consumers))
   return rest
 }

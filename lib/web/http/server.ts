@@ -48,10 +48,10 @@ export class HttpServer {
     const { logIn, node } = options
     const apis = logIn === undefined ? new Api(options, deps, token) : new Sessions(options, deps, logIn, token)
     const apiFor = async (context: Context): Promise<Hono> => {
-      const api = apis instanceof Api ? apis : await apis.apiFor(context)
+      const routes = apis instanceof Api ? apis.app : await apis.appFor(context)
       const { admit } = context.env as AppBindings
       admit()
-      return api.app
+      return routes
     }
     const unreachableReason =
       apis instanceof Api ? () => apis.kafka.unreachableReason() : batched(() => probeWithoutCredentials(options, deps))

@@ -1,27 +1,34 @@
 /**
  * Sessions of authenticated users. Each user gets a separate API instance with its own cluster connections, so users
- * cannot see or use each other's resources.
+ * cannot see or use each other's resources. A node also separates a user's addresses, because ACLs can tell them apart.
  */
-import { createHmac } from 'node:crypto'
 import type { HttpBindings } from '@hono/node-server'
-import type { Context } from 'hono'
+import type { Context, Hono } from 'hono'
 import type { Millis } from '../../common/ids.ts'
 import { Api } from './api.ts'
+import { onClosed } from './budget.ts'
 import { HttpFailure } from './failure.ts'
-import type { HttpOptions, HttpDeps, LogIn } from './types.ts'
+import { Logins, parseAuthorization, unauthorized } from './logins.ts'
+import { nodeMetricsRoute } from './metrics/routes.ts'
+import { createApp } from './guard.ts'
+import type { AuthenticatedUser, HttpOptions, HttpDeps, LogIn } from './types.ts'
 
-/** Credentials are verified again after this time, since the password may have changed. */
-const trustMs: Millis = 60_000
 /** An idle session is closed after this time, which exceeds the idle timeout of REST Proxy consumers. */
 const idleMs: Millis = 600_000
 const sweepMs: Millis = 60_000
-const maxSessions = 200
-/** The maximum number of concurrent password checks per client address. */
-const maxChecks = 10
+/** Beyond this number, a new session replaces an unused one. */
+const keptSessions = 200
+const maxSessions = 1000
+/** The time in which a user who has deleted itself still gets the response. Brokers accept no further request. */
+const lastResponseMs: Millis = 1000
+/** The longest delay that a timer supports. */
+const maxDelayMs: Millis = 2 ** 31 - 1
 
 interface Session {
+  readonly id: string
   readonly api: Api
-  checkedAt: Millis
+  readonly user: AuthenticatedUser
+  readonly unwatch: (() => void) | undefined
   usedAt: Millis
   /** The number of requests in flight, including open streams. */
   requests: number
@@ -31,99 +38,83 @@ interface Session {
 export class Sessions {
   readonly #options: HttpOptions
   readonly #deps: HttpDeps
-  readonly #logIn: LogIn
+  readonly #logins: Logins
   readonly #token: string
-  /** The HMAC key for session ids. Looking up hashed credentials keeps the lookup time from leaking a password. */
-  readonly #key: string
   readonly #sessions = new Map<string, Session>()
-  readonly #checking = new Map<string, Promise<Session>>()
-  readonly #checksOf = new Map<string, number>()
   #isSweeping = false
 
   constructor(options: HttpOptions, deps: HttpDeps, logIn: LogIn, token: string) {
     this.#options = options
     this.#deps = deps
-    this.#logIn = logIn
+    this.#logins = new Logins(logIn, deps.random)
     this.#token = token
-    this.#key = deps.random.uuid() + deps.random.uuid()
   }
 
-  /** Authenticates a request and returns its user's API. Throws HttpFailure. */
-  async apiFor(context: Context): Promise<Api> {
+  /** Authenticates a request and returns its user's routes. Throws HttpFailure. */
+  async appFor(context: Context): Promise<Hono> {
     const { incoming, outgoing } = context.env as HttpBindings
-    const header = context.req.header('authorization') ?? ''
-    const id = createHmac('sha256', this.#key).update(header).digest('base64')
-    const existing = this.#sessions.get(id)
-    const { clock } = this.#deps
-    const session =
-      existing !== undefined && clock.monotonic() - existing.checkedAt < trustMs
-        ? existing
-        : await this.#checkOnce(id, header, incoming.socket.remoteAddress ?? '?')
+    const { clock, logger } = this.#deps
+    const user = await this.#logins.userOf({
+      secret: parseAuthorization(context.req.header('authorization')),
+      certificate: this.#options.certificateOf?.(incoming.socket),
+      remote: incoming.socket.remoteAddress ?? '?',
+    })
+    if (user.missing !== undefined) {
+      if (context.req.path !== '/metrics' || this.#options.isRegistryOnly === true) throw unauthorized(user.missing)
+      return createApp(this.#options, logger).route('/', nodeMetricsRoute(user.node))
+    }
+    const session = this.#ownerOfConsumer(user, incoming.url ?? '') ?? this.#sessionOf(user)
+    const leftMs = Math.max((user.expiresAt ?? Infinity) - clock.now(), lastResponseMs)
+    // Only GET opens a stream. Interrupting a change would leave its outcome unknown.
+    const expiry =
+      leftMs < maxDelayMs && incoming.method === 'GET' ? clock.after(leftMs, () => outgoing.destroy()) : undefined
     session.requests++
-    outgoing.once('close', () => {
+    onClosed(outgoing, () => {
+      expiry?.cancel()
       session.requests--
       session.usedAt = clock.monotonic()
     })
-    return session.api
+    return session.api.app
   }
 
   close(): void {
-    for (const { api } of this.#sessions.values()) api.close()
+    for (const session of this.#sessions.values()) this.#remove(session).close()
   }
 
-  /** Shares one password check among concurrent requests, of which the web UI sends several. */
-  #checkOnce(id: string, header: string, remote: string): Promise<Session> {
-    const checking = this.#checking.get(id) ?? this.#check(id, header, remote)
-    if (!this.#checking.has(id)) {
-      this.#checking.set(id, checking)
-      const done = (): void => void this.#checking.delete(id)
-      checking.then(done, done)
-    }
-    return checking
+  /** Finds a REST Proxy consumer that the user has created from another address, as happens behind load balancers. */
+  #ownerOfConsumer(user: AuthenticatedUser, url: string): Session | undefined {
+    if (!url.startsWith('/consumers/')) return undefined
+    const owners = [...this.#sessions.values()].filter(
+      (other) => other.user.identity === user.identity && other.api.consumers.serves(url),
+    )
+    return owners.find((other) => other.user.host === user.host) ?? owners.find(() => user.hasHostAcls?.() === false)
   }
 
-  async #check(id: string, header: string, remote: string): Promise<Session> {
-    const login = parseBasic(header)
-    if (login === undefined)
-      throw unauthorized('Authentication is required. Log in with the name and password of a cluster user.')
-    const checks = this.#checksOf.get(remote) ?? 0
-    if (checks >= maxChecks)
-      throw new HttpFailure(429, 'THROTTLING_QUOTA_EXCEEDED', 'Too many concurrent login attempts.')
-    this.#checksOf.set(remote, checks + 1)
-    try {
-      const user = await this.#logIn(login.user, login.password, remote)
-      const existing = this.#sessions.get(id)
-      if (user === undefined) {
-        this.#sessions.delete(id)
-        existing?.api.close()
-        throw unauthorized('Wrong user name or password.')
-      }
-      const now = this.#deps.clock.monotonic()
-      if (existing !== undefined) {
-        existing.checkedAt = now
-        return existing
-      }
-      this.#makeRoom()
-      const { client, node } = user
-      const api = new Api({ ...this.#options, node }, { ...this.#deps, ...client }, this.#token)
-      const session = { api, checkedAt: now, usedAt: now, requests: 0 }
-      this.#sessions.set(id, session)
-      this.#sweep()
-      return session
-    } finally {
-      const left = (this.#checksOf.get(remote) ?? 1) - 1
-      if (left === 0) this.#checksOf.delete(remote)
-      else this.#checksOf.set(remote, left)
-    }
+  #sessionOf(user: AuthenticatedUser): Session {
+    const id = `${user.host ?? ''} ${user.identity}`
+    const existing = this.#sessions.get(id)
+    if (existing !== undefined) return existing
+    this.#makeRoom()
+    const { clock } = this.#deps
+    const api = new Api({ ...this.#options, node: user.node }, { ...this.#deps, ...user.client }, this.#token)
+    const unwatch = user.onRevoked?.(() => {
+      this.#remove(session).endStreams()
+      clock.after(lastResponseMs, () => api.close())
+    })
+    const session: Session = { id, api, user, unwatch, usedAt: clock.monotonic(), requests: 0 }
+    this.#sessions.set(id, session)
+    this.#sweep()
+    return session
   }
 
   #makeRoom(): void {
-    if (this.#sessions.size < maxSessions) return
-    const [oldest] = [...this.#sessions]
-      .filter(([, { requests }]) => requests === 0)
-      .sort(([, a], [, b]) => a.usedAt - b.usedAt)
-    if (oldest === undefined) throw new HttpFailure(503, 'BROKER_NOT_AVAILABLE', 'Too many users are logged in.')
-    this.#end(...oldest)
+    if (this.#sessions.size < keptSessions) return
+    const isFull = this.#sessions.size >= maxSessions
+    const [oldest] = [...this.#sessions.values()]
+      .filter(({ requests, api }) => requests === 0 && (isFull || api.consumers.isEmpty))
+      .sort((a, b) => a.usedAt - b.usedAt)
+    if (oldest !== undefined) this.#remove(oldest).close()
+    else if (isFull) throw new HttpFailure(503, 'BROKER_NOT_AVAILABLE', 'Too many users are logged in.')
   }
 
   #sweep(): void {
@@ -132,26 +123,15 @@ export class Sessions {
     this.#deps.clock.after(sweepMs, () => {
       this.#isSweeping = false
       const latest = this.#deps.clock.monotonic() - idleMs
-      for (const [id, session] of this.#sessions)
-        if (session.requests === 0 && session.usedAt <= latest) this.#end(id, session)
+      for (const session of this.#sessions.values())
+        if (session.requests === 0 && session.usedAt <= latest) this.#remove(session).close()
       if (this.#sessions.size > 0) this.#sweep()
     })
   }
 
-  #end(id: string, { api }: Session): void {
+  #remove({ id, api, unwatch }: Session): Api {
     this.#sessions.delete(id)
-    api.close()
+    unwatch?.()
+    return api
   }
-}
-
-function unauthorized(message: string): HttpFailure {
-  return new HttpFailure(401, 'SASL_AUTHENTICATION_FAILED', message)
-}
-
-/** Parses the Authorization header of HTTP Basic authentication (RFC 7617). */
-function parseBasic(header: string): { readonly user: string; readonly password: string } | undefined {
-  const [, encoded = ''] = /^Basic +([\w+/-]+={0,2})$/i.exec(header) ?? []
-  const text = Buffer.from(encoded, 'base64').toString('utf8')
-  const colon = text.indexOf(':')
-  return colon < 1 ? undefined : { user: text.slice(0, colon), password: text.slice(colon + 1) }
 }

@@ -1,4 +1,5 @@
 /** The options and dependencies of the HTTP server. */
+import type { Socket } from 'node:net'
 import type { PartitionDescription, TopicDescription } from '../../client/admin/partitions.ts'
 import type { ClientDeps } from '../../client/deps.ts'
 import type { Address } from '../../common/address.ts'
@@ -25,6 +26,8 @@ export interface HttpOptions {
   readonly connectUrl?: string | undefined
   /** The authenticator. If undefined, there is no authentication, and all requests use the server's own credentials. */
   readonly logIn?: LogIn | undefined
+  /** Returns the principal of a connection's verified client certificate. */
+  readonly certificateOf?: (socket: Socket) => string | undefined
   /** Set for `samsa http`. */
   readonly console?: ConsoleSettings
 }
@@ -49,14 +52,40 @@ export interface Site {
   readonly deps: HttpDeps
 }
 
-/**
- * Authenticates a user. For a wrong password it resolves with undefined after a delay. `remote` is used for logging.
- */
-export type LogIn = (user: string, password: string, remote: string) => Promise<AuthenticatedUser | undefined>
+/** The content of an Authorization header. A bearer token is a password without a user. */
+export interface Secret {
+  readonly user: string | undefined
+  readonly password: string
+}
+
+/** The facts that identify the sender of a request. */
+export interface Credentials {
+  readonly secret: Secret | undefined
+  /** The principal of the client certificate. */
+  readonly certificate: string | undefined
+  readonly remote: string
+}
+
+/** Authenticates a client. Resolves with undefined if its credentials are missing or, after a delay, wrong. */
+export type LogIn = (credentials: Credentials) => Promise<AuthenticatedUser | undefined>
 
 /** The resources of an authenticated user. */
 export interface AuthenticatedUser {
-  /** Connects to the cluster with the user's own credentials, so that the user's ACLs apply. */
+  /** Requests share a session if this and `host` are equal. */
+  readonly identity: string
+  /** The address that the brokers see, unless it is the server's own. */
+  readonly host?: string
+  /** Explains which further credential the cluster requires. Such a user can read only the node's own metrics. */
+  readonly missing?: string
+  /** The expiry time of the user's token, at which its streams end. */
+  readonly expiresAt?: Timestamp | undefined
+  /** Whether the same credentials are accepted without another check. */
+  isCurrent(): boolean
+  /** Whether the user's permissions may depend on its address. */
+  hasHostAcls?(): boolean
+  /** Calls back when the user's sessions must end, until the returned function is called. */
+  onRevoked?(revoked: () => void): (() => void) | undefined
+  /** Connects to the cluster as the user, so that the user's ACLs apply. */
   readonly client: Pick<ClientDeps, 'connect' | 'login'>
   /** The local node, restricted to what the user may see. Undefined for `samsa http`. */
   readonly node: LocalNode | undefined

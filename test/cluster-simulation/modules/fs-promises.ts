@@ -95,4 +95,5 @@ export const readlink = (path: string): Promise<string> =>
     throw fileError('ENOENT', 'readlink', path)
   })
 
+export const chmod = notSimulated
 export const symlink = notSimulated

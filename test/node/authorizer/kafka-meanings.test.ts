@@ -2,6 +2,10 @@
 import { getCiphers } from 'node:tls'
 import t from 'tap'
 import { jaasOptions } from '../../../lib/config/jaas.ts'
+import { plainUsers } from '../../../lib/config/listener-configs.ts'
+import { configOf } from '../../../lib/config/resolve.ts'
+import { listedPasswords } from '../../../lib/node/server/security/sasl/plain.ts'
+import { securityWarnings } from '../../../lib/node/start/security/setting-warnings.ts'
 import { AclIndex } from '../../../lib/node/authorizer/acl-index.ts'
 import { opensslCipherName } from '../../../lib/node/start/security/cipher-names.ts'
 import { whyIneffective } from '../../../lib/tools/cli/acl/ineffective.ts'
@@ -106,6 +110,40 @@ t.test('JAAS comments and quotes have the same meaning, and released values with
   }
   for (const [text, options] of Object.entries({ ...recorded, ...released }))
     t.strictSame(Object.fromEntries(jaasOptions(`org.Module required ${text}`)), options, text)
+})
+
+t.test('a JAAS password also works as 0.7.0 read it, unless its user is commented out', async (t) => {
+  const jaas = `M required user_a='pw' user_b="pw" user_c='p w' user_d=p/*x*/w /* user_e='pw' */;`
+  const check = listedPasswords(plainUsers(new Map([['listener.name.x.plain.sasl.jaas.config', jaas]]), 'X'))
+  const attempts = ['pw', "'pw'", '"pw"', 'p w', "'p", 'p/*x*/w', '']
+  t.strictSame(
+    Object.fromEntries(['a', 'b', 'c', 'd', 'e'].map((user) => [user, attempts.filter((text) => check(user, text))])),
+    { a: ['pw', "'pw'"], b: ['pw'], c: ['p w'], d: ['p/*x*/w'], e: [] },
+  )
+})
+
+t.test('a setting with another meaning than in Kafka, or without any, is reported by name', async (t) => {
+  const warningsOf = (settings) => securityWarnings(configOf({ listeners: 'SASL_SSL://127.0.0.1:0', ...settings }))
+  const reported = {
+    'ssl.client.auth': 'required',
+    'listener.name.outside.ssl.client.auth': 'required',
+    'ssl.principal.mapping.rules': 'RULE:^1.2.840.113549.1.9.1=.*,CN=(.*)$/$1/',
+    'super.users': 'User:a,User:b',
+    'listener.name.sasl_ssl.plain.sasl.jaas.config': "M required user_a='secret';",
+  }
+  for (const [key, value] of Object.entries(reported))
+    t.strictSame(
+      warningsOf({ [key]: value }).map((text) => text.includes(`"${key}`) && !text.includes('secret')),
+      [true],
+      key,
+    )
+  const clear = {
+    'ssl.client.auth': 'required',
+    'listener.name.sasl_ssl.ssl.client.auth': 'none',
+    'ssl.principal.mapping.rules': 'RULE:^CN=(.*?),OU=.*$/$1/L,DEFAULT',
+    'super.users': 'User:CN=a,O=b;User:c',
+  }
+  t.strictSame(warningsOf(clear), [])
 })
 
 t.test("Node.js knows Java's cipher suites", async (t) => {

@@ -1,5 +1,6 @@
 /** Helpers that start an in-process node with an HTTP listener and send requests to it. */
 import { request } from 'node:http'
+import { request as secureRequest, type RequestOptions } from 'node:https'
 import type { Test } from 'tap'
 import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
 import { type Cluster, createCluster } from '../../../lib/tools/testing/index.ts'
@@ -21,14 +22,14 @@ export type Ask = (
 ) => Promise<Answer>
 
 /** Returns a request function for a base URL. Unlike `fetch`, it allows any Host header, and a body with GET. */
-export function askAt(url: string): Ask {
+export function askAt(url: string, options: RequestOptions = {}): Ask {
   return (method, path, body, headers = {}) =>
     new Promise((resolve, reject) => {
       const text = typeof body === 'string' ? body : body === undefined ? '' : JSON.stringify(body)
       const length = { 'content-length': String(Buffer.byteLength(text)) }
-      const sent = request(
+      const sent = (url.startsWith('https:') ? secureRequest : request)(
         `${url}${path}`,
-        { method, headers: { ...length, ...headers }, agent: false },
+        { ...options, method, headers: { ...length, ...headers }, agent: false },
         (response) => {
           const chunks: Buffer[] = []
           response.on('data', (chunk: Buffer) => chunks.push(chunk))

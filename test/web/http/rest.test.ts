@@ -84,13 +84,13 @@ t.test('consumes and commits as a member of a group', async (t) => {
   t.equal((await c('POST', '/subscription', { topics: ['orders'] })).status, 204)
   t.strictSame((await c('GET', '/subscription')).json, { topics: ['orders'] })
   const texts: string[] = []
-  while (texts.length < 2) {
+  while (texts.flatMap((text) => JSON.parse(text)).length < 2) {
     const { text } = await c('GET', '/records?timeout=1000')
     if (text !== '[]') texts.push(text)
   }
   const first = '{"id": 12345678901234567890, "price": 1.10}'
   t.ok(
-    texts.includes(`[{"topic":"orders","key":"k","value":${first},"partition":0,"offset":0}]`),
+    texts.join().includes(`{"topic":"orders","key":"k","value":${first},"partition":0,"offset":0}`),
     'the JSON is returned verbatim',
   )
   const mismatch = await ask('GET', '/consumers/g/instances/c/records', undefined, {
@@ -134,4 +134,68 @@ t.test('ends a pending poll when its consumer is deleted', async (t) => {
   await until('it has joined the group', async () => /orders/.test((await c('GET', '/assignments')).text))
   t.equal((await within('the consumer is deleted', c('DELETE', ''))).status, 204)
   t.strictSame((await within('the waiting request ends', waiting)).json, [])
+})
+
+const consumer = async (group: string, topic: string, options = {}) => {
+  const settings = { 'auto.offset.reset': 'earliest', 'consumer.request.timeout.ms': 60_000, ...options }
+  await ask('POST', `/consumers/${group}/`, { name: 'c', format: 'JSON', ...settings })
+  const c = (method: string, path: string, body?: unknown) =>
+    ask(method, `/consumers/${group}/instances/c${path}`, body)
+  await c('POST', '/assignments', { partitions: [{ topic, partition: 0 }] })
+  return c
+}
+
+t.test('stores all parts of a record, or rejects the whole request', async (t) => {
+  await ask('POST', '/api/topics', { name: 'parts', partitions: 2 })
+  const send = (body: unknown, type = json) => ask('POST', '/topics/parts/partitions/0', body, type)
+  const records = [
+    { key: 'k', Value: 1 },
+    { key: 'k', payload: 1 },
+    { Key: 'k', value: 1 },
+    { value: 1, header: [] },
+    { value: 1, partition: 1 },
+    { value: 1, timestamp: 'noon' },
+    { value: 1, headers: { trace: 'eA==' } },
+    { value: 1, headers: [{ key: 'trace', value: 'user1' }] },
+  ]
+  for (const body of [
+    ...records.map((record) => ({ records: [{ value: 0 }, record] })),
+    { value_schema_id: 1, records: [{ value: 1 }] },
+    { key: 'k', records: [{ value: 1 }] },
+    '{"records": [{"value": 1}], "records": [{"value": 2}]}',
+  ])
+    t.equal((await send(body)).status, 422, JSON.stringify(body))
+  for (const key of ['user1', 'user12']) t.equal((await send({ records: [{ key }] }, binary)).status, 422, key)
+
+  const timestamp = Date.now() - 1000
+  const headers = [
+    { key: 'trace', value: 'eA==' },
+    { key: 'none', value: null },
+  ]
+  await send({ value_schema_id: null, source: 'app', records: [{ value: 1, headers, timestamp, topic: 'x', note: 2 }] })
+  assertMatch(t, (await ask('GET', '/api/topics/parts/records')).json, { records: [{ offset: 0, timestamp }] })
+  const c = await consumer('parts', 'parts')
+  t.equal((await c('HEAD', '/records')).status, 200)
+  t.strictSame((await c('GET', '/records')).json, [
+    { topic: 'parts', key: null, value: 1, partition: 0, offset: 0, headers },
+  ])
+  await c('DELETE', '')
+})
+
+t.test('honours the options of a consumer, and rejects a commit that it would misread', async (t) => {
+  await ask('POST', '/api/topics', { name: 'sizes', partitions: 2 })
+  t.equal((await ask('POST', '/consumers/sizes', { auto_commit_enable: false })).status, 422)
+  const c = await consumer('sizes', 'sizes', { 'auto.commit.enable': false, 'fetch.min.bytes': '9' })
+  const polled = c('GET', '/records?max_bytes=8')
+  for (const value of [1000, 2000, 3000])
+    await ask('POST', '/topics/sizes/partitions/0', { records: [{ value }] }, json)
+  assertMatch(t, (await polled).json, [{ value: 1000 }, { value: 2000 }])
+  const position = { topic: 'sizes', partition: 0, offset: 0 }
+  for (const body of [{ partitions: [position] }, { Offsets: [position] }, [position], position])
+    t.equal((await c('POST', '/offsets', body)).status, 422, JSON.stringify(body))
+  t.strictSame((await c('GET', '/offsets', { partitions: [position] })).json, { offsets: [] })
+  const other = [{ ...position, partition: 1 }]
+  await c('POST', '/assignments', { partitions: other })
+  t.equal((await c('POST', '/positions', { offsets: other })).status, 204, 'a new assignment is in effect at once')
+  await c('DELETE', '')
 })

@@ -6,6 +6,7 @@ import type { Clock, Logger, Timer } from '../../../common/deps.ts'
 import type { MemoryPool } from '../../../io/memory-pool.ts'
 import type { Turns } from '../../../io/turns.ts'
 import { TlsAcceptor, type TlsOptions } from '../../tls/acceptor.ts'
+import { type Delegation, delegationAccepted } from '../../rpc/delegation.ts'
 import { BadFrames } from './bad-frames.ts'
 import { Connection, type ConnectionLimits, type ConnectionDeps } from './connection.ts'
 import type { ConnectionQuotas, AdmittedConnection } from './connection-quotas.ts'
@@ -61,6 +62,8 @@ export class Listener {
   /** Sockets that are waiting for `serve` or for a connection slot. */
   readonly #waiting = new Set<Socket>()
   readonly #connections = new Set<Connection>()
+  /** The principal of each connection that has authenticated with a password that the cluster stores. */
+  readonly #storedUsers = new Map<Connection, string>()
   #sweep: Timer | undefined
   #onEmpty: (() => void) | undefined
 
@@ -122,6 +125,49 @@ export class Listener {
       if (latestApi === undefined || isApiWithin(idleSince === undefined ? scope : 'partitions', latestApi)) continue
       if (changes === 'finish' && !isApiWithin('partitions', latestApi)) connection.end()
       else connection.destroy()
+    }
+  }
+
+  /** Serves a client that a node has authenticated, if its credentials would also satisfy this listener. */
+  serveDelegated(socket: Socket, client: Delegation, isCurrent: () => boolean): void {
+    const deps = this.#connectionDeps
+    if (deps === undefined || !this.#server.listening || socket.destroyed || !this.#admits(client))
+      return void socket.destroy()
+    const { principal, host, listener } = client
+    const isStored = client.credentialVersion !== undefined
+    const tcpSocket = { resetAndDestroy: () => socket.destroy() }
+    this.#waiting.add(socket)
+    socket.once('close', () => this.#waiting.delete(socket)).setKeepAlive(true, keepAliveMs)
+    this.#runGuarded(socket, () =>
+      this.#deps.quotas.admit(socket, () => {
+        this.#waiting.delete(socket)
+        const provisional = isStored ? deps.dispatcher.staleRequests?.authenticated(principal) : undefined
+        const connection = new Connection(socket, { listener, principal, host, provisional, tcpSocket }, deps)
+        this.#connections.add(connection)
+        if (isStored) this.#storedUsers.set(connection, principal)
+        if (isCurrent()) socket.write(delegationAccepted)
+        else connection.destroy()
+        return connection
+      }),
+    )
+  }
+
+  #admits({ hasOwnRules, mechanism = '', hasCertificate }: Delegation): boolean {
+    const needsCertificate = this.#options.tls?.clientCertificate === 'required'
+    return hasOwnRules || (this.#sasl?.mechanisms.has(mechanism) !== false && (hasCertificate || !needsCertificate))
+  }
+
+  /** Closes the connections of deleted users. Requests in flight still get their responses, but stop waiting. */
+  disconnectDeleted(exists: (principal: string) => boolean): void {
+    for (const [connection, principal] of this.#storedUsers) {
+      if (exists(principal)) continue
+      this.#storedUsers.delete(connection)
+      this.#deps.logger.info(
+        { principal, remote: connection.remoteAddress },
+        'closing connection: its user was deleted',
+      )
+      connection.end()
+      connection.abortWaits()
     }
   }
 
@@ -210,7 +256,9 @@ export class Listener {
   #connectWithSasl(socket: Socket, accepted: Socket, options: SaslOptions, deps: ConnectionDeps): Connection {
     const { limits } = deps
     const dispatcher = new SaslAuthenticator(options, deps.dispatcher, {
-      succeeded: () => {
+      succeeded: (principal, mechanism) => {
+        if (options.storedMechanisms.includes(mechanism) && this.#connections.has(connection))
+          this.#storedUsers.set(connection, principal)
         this.#deps.unauthenticated.done(accepted)
         this.#tls?.authenticated(accepted)
         connection.limitFrames(limits.maxFrameBytes)
@@ -227,6 +275,7 @@ export class Listener {
 
   #closed(connection: Connection): void {
     this.#connections.delete(connection)
+    this.#storedUsers.delete(connection)
     this.#deps.quotas.closed(connection)
     if (this.#connections.size === 0) this.#onEmpty?.()
   }

@@ -17,8 +17,8 @@ import { forEachStep } from '../../../common/steps.ts'
 
 /** Maximum number of lines per minute for the same principal and resource. */
 const maxSimilar = 5
-/** Limits the denials that are tracked for a request with thousands of topics. */
-const maxDenials = 100
+/** Maximum number of denials per principal and minute. Without a limit, any user could displace the whole log. */
+const maxDenials = 1000
 /** Limits a denied name, and the message of a line. */
 const maxTextLength = 500
 /** A request with more changes is logged in slices, so that it does not stall the node. */
@@ -27,6 +27,11 @@ const changesAtOnce = 100
 interface Denial {
   readonly operation: AclOperation
   readonly resource: Resource
+}
+
+interface Denials {
+  readonly tracked: Denial[]
+  omitted: number
 }
 
 /** The authorization error for each resource type. */
@@ -43,12 +48,13 @@ export class Audit {
   readonly #turns: Services['turns']
   readonly #clock: Clock
   readonly #groupActivity: GroupActivity
+  readonly #ofPrincipal = new LogLimit(maxDenials)
   readonly #similar = new LogLimit(maxSimilar)
   /**
    * The denials of each request in flight. Many denials do not fail the request: a listing simply omits unauthorized
    * entries.
    */
-  readonly #denials = new WeakMap<Requester, Denial[]>()
+  readonly #denials = new WeakMap<Requester, Denials>()
 
   constructor(logger: Logger, clock: Clock, groupActivity: GroupActivity, turns: Services['turns']) {
     this.#turns = turns
@@ -72,7 +78,12 @@ export class Audit {
   /** Wraps a handler with audit logging. A handler that cannot produce audit lines is returned unchanged. */
   wrap(api: ApiHandler, hasAuthorizer: boolean): ApiHandler {
     if (!hasAuthorizer && !adminChanges.has(api.schema.key)) return api
-    const done = (request: unknown, context: RequestContext, response: unknown, failure?: ErrorName): void => {
+    const done = (
+      request: unknown,
+      context: RequestContext,
+      response: unknown,
+      failure?: ErrorName,
+    ): Promise<void> | void => {
       const changes = adminChanges.get(api.schema.key)?.(request, response) ?? []
       const denials = this.#denials.get(context)
       if (changes.length === 0 && denials === undefined) return
@@ -81,36 +92,42 @@ export class Audit {
       const log = (change: Change): void => this.#logChange(api, context, change, errors)
       if (changes.length <= changesAtOnce) return changes.forEach(log)
       const logging = async (): Promise<void> => this.#turns.complete(api.schema.name, forEachStep(changes, log))
-      logging().catch((error: unknown) => logObserverError(this.#logger, error))
+      return logging().catch((error: unknown) => logObserverError(this.#logger, error))
     }
     return {
       ...api,
       handle: (request, context) => {
-        const answered = (response: unknown): void => done(request, context, response)
+        let logged: Promise<void> | void
+        const answered = (response: unknown): void => void (logged = done(request, context, response))
         const failed = (error: unknown): void =>
-          done(request, context, undefined, error instanceof ApiError ? error.error : 'UNKNOWN_SERVER_ERROR')
-        return observe(() => api.handle(request, context), { answered, failed }, this.#logger)
+          void done(request, context, undefined, error instanceof ApiError ? error.error : 'UNKNOWN_SERVER_ERROR')
+        const result = observe(() => api.handle(request, context), { answered, failed }, this.#logger)
+        if (!(result instanceof Promise) || !adminChanges.has(api.schema.key)) return result
+        // The response waits for its events, so that a client cannot make changes faster than they are logged.
+        return result.then((response: unknown) => (logged === undefined ? response : logged.then(() => response)))
       },
     }
   }
 
   #deny(requester: Requester, denial: Denial): void {
     const denials = this.#denials.get(requester)
-    if (denials === undefined) this.#denials.set(requester, [denial])
-    else if (denials.length < maxDenials) denials.push(denial)
+    if (denials === undefined) this.#denials.set(requester, { tracked: [denial], omitted: 0 })
+    else if (denials.tracked.length < maxDenials) denials.tracked.push(denial)
+    else denials.omitted++
   }
 
-  #logDenials(api: ApiHandler, context: RequestContext, denials: readonly Denial[], errors: readonly ErrorName[]) {
-    for (const { operation, resource } of denials) {
+  #logDenials(api: ApiHandler, context: RequestContext, { tracked, omitted }: Denials, errors: readonly ErrorName[]) {
+    for (const { operation, resource } of tracked) {
       const error = errorOf[resource.type]
       if (error === undefined || !errors.includes(error)) continue
       this.#groupActivity.recordDenial(context, operation, resource)
       const what = `${operation} ${resource.type} ${resource.name}`.slice(0, maxTextLength)
       const fields = this.#limited(
-        { ...requesterFields(api, context), result: 'denied', what },
+        { ...requesterFields(api, context), result: 'denied', what, ...(omitted > 0 && { omitted }) },
         `${context.principal} ${what}`,
       )
-      if (fields !== undefined) this.#logger.warn(fields, 'denied')
+      const admitted = fields && this.#ofPrincipal.admit(fields, context.principal, this.#clock.monotonic())
+      if (admitted !== undefined) this.#logger.warn(admitted, 'denied')
     }
   }
 

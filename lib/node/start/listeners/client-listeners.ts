@@ -1,6 +1,6 @@
 /** The listeners for clients, created from the configs, and their shared connection limits. */
 import { lookup } from 'node:dns/promises'
-import { isIP, SocketAddress } from 'node:net'
+import { isIP, type Socket, SocketAddress } from 'node:net'
 import type { Millis, NodeId } from '../../../common/ids.ts'
 import type { Logger } from '../../../common/deps.ts'
 import { type BrokerLayers, brokerLayers, effectiveBrokerConfig } from '../../../config/effective.ts'
@@ -14,12 +14,14 @@ import type { Endpoint } from '../../metadata/records.ts'
 import type { NodeQuorum } from '../../quorum/quorum.ts'
 import { ConnectionQuotas, plainAddress, type QuotaLimits } from '../../server/network/connection-quotas.ts'
 import type { Dispatcher } from '../../server/network/dispatch.ts'
-import { Listener, type ListenerOptions } from '../../server/network/listener.ts'
-import { credentialsIn } from '../../server/security/sasl/credentials.ts'
+import { Listener, type ListenerDeps, type ListenerOptions } from '../../server/network/listener.ts'
+import { credentialsIn, credentialVersion, hasCredentials } from '../../server/security/sasl/credentials.ts'
 import { UnauthenticatedConnections } from '../../server/network/unauthenticated-connections.ts'
 import type { Throttling } from '../../server/throttling/throttling.ts'
 import { bindHost, bindProblem, clientListeners, endpointFor } from './addresses.ts'
 import { type ListenerSecurityDeps, loginOptions, tlsOptions } from '../security/listener-security.ts'
+import type { Delegation } from '../../rpc/delegation.ts'
+import { emptySecurity, type SecurityImage } from '../../metadata/security-image.ts'
 import type { NodeBudget } from '../budget.ts'
 
 /** All client listeners of a node, bound to their ports. */
@@ -28,6 +30,8 @@ export interface ClientListeners {
   readonly endpoints: readonly Endpoint[]
   /** Serves early and new connections, within the limits that the config and the metadata currently set. */
   serve(dispatcher: Dispatcher, nodeId: NodeId, quorum: NodeQuorum, throttling: Throttling): void
+  /** Takes over a connection on which a node acts for an HTTP client. */
+  readonly serveDelegated: (socket: Socket, client: Delegation) => void
   /** See `Listener.disconnectOutside`. */
   readonly disconnectOutside: Listener['disconnectOutside']
   disconnectAll(): void
@@ -48,24 +52,26 @@ export async function bindListeners(
     config['samsa.login.timeout.ms'],
     { clock, logger },
   )
+  const deps = {
+    memory: pools.requests,
+    responseMemory: pools.responses,
+    quotas,
+    unauthenticated,
+    turns,
+    clock,
+    logger,
+  }
   const addresses = listenersOf(config)
   const listeners: { readonly listener: Listener; readonly name: string }[] = []
   const endpoints: Endpoint[] = []
   let unsubscribe = (): void => undefined
+  let security = emptySecurity
   const cut = (): void => {
     unsubscribe()
     for (const { listener } of listeners) listener.cut()
   }
   for (const address of clientListeners(addresses)) {
-    const listener = new Listener(listenerOptions(config, address, { clock, random, logger }), {
-      memory: pools.requests,
-      responseMemory: pools.responses,
-      quotas,
-      unauthenticated,
-      turns,
-      clock,
-      logger,
-    })
+    const listener = new Listener(listenerOptions(config, address, { clock, random, logger }), deps)
     try {
       endpoints.push(endpointFor(address, await listener.bind(), addresses.advertised))
       listeners.push({ listener, name: address.name })
@@ -81,18 +87,21 @@ export async function bindListeners(
       const findCredential = credentialsIn(() => quorum.image.security)
       for (const { listener, name } of listeners)
         listener.serve(dispatcher, loginOptions(config, name, findCredential, { clock, random, logger }))
-      let applied: BrokerLayers | undefined
-      const apply = ({ configs }: MetadataImage): void => {
-        const layers = brokerLayers(configs, nodeId, config)
-        if (applied?.perBroker === layers.perBroker && applied?.clusterDefault === layers.clusterDefault) return
-        applied = layers
-        const limits = quotaLimits(effectiveBrokerConfig(layers), logger)
-        quotas.apply(limits)
-        // Always leave half of the connection slots to authenticated clients.
-        unauthenticated.limit = Math.min(config['samsa.login.max.connections'], Math.ceil(limits.maxConnections / 2))
+      const applyLimits = limitUpdater(config, nodeId, { quotas, unauthenticated, logger })
+      const apply = (image: MetadataImage): void => {
+        const { credentials } = security
+        security = image.security
+        if (security.credentials !== credentials)
+          for (const { listener } of listeners) listener.disconnectDeleted((user) => hasCredentials(security, user))
+        applyLimits(image)
       }
       unsubscribe = quorum.subscribe((_, image) => apply(image))
       apply(quorum.image)
+    },
+    serveDelegated: (socket, client) => {
+      const named = listeners.find(({ name }) => name === client.listener)
+      if (named === undefined) socket.destroy()
+      else named.listener.serveDelegated(socket, client, () => isCurrent(client, security))
     },
     disconnectOutside: (...args) => listeners.forEach(({ listener }) => listener.disconnectOutside(...args)),
     disconnectAll: () => listeners.forEach(({ listener }) => listener.disconnectAll()),
@@ -101,6 +110,30 @@ export async function bindListeners(
       await Promise.all(listeners.map(({ listener }) => listener.stop(graceMs)))
     },
     cut,
+  }
+}
+
+/** Whether a node has checked a client against the credentials that this broker has. */
+function isCurrent({ principal, credentialVersion: version }: Delegation, security: SecurityImage): boolean {
+  if (version === undefined) return true
+  return hasCredentials(security, principal) && version === credentialVersion(security, principal)
+}
+
+/** Returns a function that applies the connection limits of an image, if they have changed. */
+function limitUpdater(
+  config: BrokerConfig,
+  nodeId: NodeId,
+  { quotas, unauthenticated, logger }: Pick<ListenerDeps, 'quotas' | 'unauthenticated' | 'logger'>,
+): (image: MetadataImage) => void {
+  let applied: BrokerLayers | undefined
+  return ({ configs }) => {
+    const layers = brokerLayers(configs, nodeId, config)
+    if (applied?.perBroker === layers.perBroker && applied?.clusterDefault === layers.clusterDefault) return
+    applied = layers
+    const limits = quotaLimits(effectiveBrokerConfig(layers), logger)
+    quotas.apply(limits)
+    // Always leave half of the connection slots to authenticated clients.
+    unauthenticated.limit = Math.min(config['samsa.login.max.connections'], Math.ceil(limits.maxConnections / 2))
   }
 }
 

@@ -1,10 +1,13 @@
 /** The HTTP listener of a node, from its config. */
+import type { Socket } from 'node:net'
+import type { SecureContextOptions } from 'node:tls'
+import { httpSecurity } from '../../../config/http-security.ts'
 import type { Clock, Logger } from '../../../common/deps.ts'
 import { type BrokerConfig, httpListener, type HttpListenerSetting } from '../../../config/resolve.ts'
 import { HttpListener, type Secure } from '../../../web/http/listener.ts'
 import type { HttpServer } from '../../../web/http/server.ts'
 import type { Endpoint } from '../../metadata/records.ts'
-import { TlsAcceptor } from '../../tls/acceptor.ts'
+import { TlsAcceptor, type TlsOptions } from '../../tls/acceptor.ts'
 import { bindHost, bindProblem, endpointFor } from './addresses.ts'
 import { serverTls } from '../security/listener-security.ts'
 import type { LocalNodeView } from '../local-node.ts'
@@ -26,17 +29,25 @@ export interface BoundHttp {
 export async function bindHttp(
   config: BrokerConfig,
   view: LocalNodeView,
-  { budget, ...deps }: Pick<NodeContext, 'clock' | 'random' | 'logger' | 'turns' | 'budget'>,
+  {
+    budget,
+    peers,
+    listeners,
+    ...deps
+  }: Pick<NodeContext, 'peers' | 'listeners' | 'clock' | 'random' | 'logger' | 'turns' | 'budget'>,
   setting: HttpListenerSetting = 'samsa.http.listener',
 ): Promise<BoundHttp | undefined> {
   const address = httpListener(config, setting)
   if (address === undefined || typeof address === 'string') return undefined
+  const principals = new WeakMap<Socket, string>()
   const load = async (): Promise<HttpServer> => {
-    const [{ HttpServer }, { httpAccess }] = await Promise.all([
+    const [{ HttpServer }, { HttpAccess }] = await Promise.all([
       import('../../../web/http/server.ts'),
       import('../security/http-access.ts'),
     ])
-    const { connect, ...access } = httpAccess(config, view, deps, budget.sockets)
+    const accessDeps = { ...deps, config, view, peers, listeners, sockets: budget.sockets }
+    const { connect, logIn } = new HttpAccess(address.name, accessDeps)
+    const access = { node: view, logIn, certificateOf: (socket: Socket) => principals.get(socket) }
     const allowedHosts = [...config['samsa.http.allowed.hosts'], address.host]
     const allowedOrigins = config['samsa.http.allowed.origins']
     const isRegistryOnly = setting === 'samsa.schema.registry.listener'
@@ -45,7 +56,13 @@ export async function bindHttp(
     const streamSlots = { free: Math.ceil(budget.sockets.limit / socketsPerStream) }
     return new HttpServer({ ...options, connectUrl }, { ...deps, connect, memory: budget.pools.http, streamSlots })
   }
-  const listener = new HttpListener(load, deps.logger, address.name === 'HTTPS' ? secure(config, deps) : undefined, {
+  const acceptor = address.name === 'HTTPS' ? new TlsAcceptor(httpsOptions(config, deps), deps) : undefined
+  const secure: Secure = (socket, ready) =>
+    acceptor?.accept(socket, (secured, principal) => {
+      principals.set(secured, principal)
+      ready(secured)
+    })
+  const listener = new HttpListener(load, deps.logger, acceptor && secure, {
     sockets: budget.sockets,
     turns: deps.turns,
   })
@@ -58,12 +75,24 @@ export async function bindHttp(
 }
 
 /**
- * Creates the TLS layer with the keys of `listener.name.https.ssl.*`, or else with the default keys of all listeners.
+ * Returns the keys of `listener.name.https.ssl.*`, or else the default keys of all listeners. The handshake never
+ * requires a client certificate, because health checks have none.
  */
-function secure(config: BrokerConfig, { clock, logger }: { readonly clock: Clock; readonly logger: Logger }): Secure {
-  const acceptor = new TlsAcceptor(
-    { ...serverTls(config, 'HTTPS', clock, logger), clientCertificate: 'none' },
-    { clock, logger },
-  )
-  return (socket, ready) => acceptor.accept(socket, ready)
+function httpsOptions(
+  config: BrokerConfig,
+  { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
+): TlsOptions {
+  const own = serverTls(config, 'HTTPS', clock, logger, 'none')
+  const { certificatesOf } = httpSecurity(config, 'HTTPS')
+  if (certificatesOf === undefined) return own
+  const clients = serverTls(config, certificatesOf, clock, logger, 'requested')
+  let source: SecureContextOptions | undefined
+  let merged: SecureContextOptions = {}
+  const keys = (): SecureContextOptions => {
+    const [current, { ca }] = [own.keys(), clients.keys()]
+    if (current !== source || ca !== merged.ca) merged = { ...current, ca }
+    source = current
+    return merged
+  }
+  return { ...clients, keys }
 }

@@ -1,4 +1,7 @@
 /** The listener for other nodes, and the connections to them. */
+import type { Socket } from 'node:net'
+import type { Address } from '../../../common/address.ts'
+import type { Delegation } from '../../rpc/delegation.ts'
 import type { Millis, Uuid } from '../../../common/ids.ts'
 import { type BrokerConfig, listenersOf } from '../../../config/resolve.ts'
 import type { Introduction } from '../../rpc/introduction.ts'
@@ -15,6 +18,8 @@ export interface NodePeers extends Peers {
   introduce(own: () => Introduction): void
   /** Requests the introduction of another node. Resolves with undefined if there is no response. */
   askIntroduction(address: string, timeoutMs?: Millis): Promise<Introduction | undefined>
+  /** See `openDelegated`. Returns undefined without a peer listener. */
+  delegate(address: Address, client: Delegation): Socket | undefined
   /** See `PeerNode.callingClusters`. */
   callingClusters(): readonly Uuid[]
   /** See `ClusterMismatch.reason`. */
@@ -55,6 +60,7 @@ export async function bindPeers(
       isConnected: (nodeId) => peers.isConnected(nodeId),
       introduce: (own) => peers.introduce(own),
       askIntroduction: (address, timeoutMs) => peers.askIntroduction(address, timeoutMs),
+      delegate: (address, client) => peers.delegate(address, client),
       callingClusters: () => peers.callingClusters(),
       clusterMismatch: () => peers.clusterMismatch.reason,
       serve: (local, handlers) => peers.serve(local, handlers),
@@ -75,6 +81,7 @@ const noPeers: NodePeers = {
   isConnected: () => false,
   introduce: () => undefined,
   askIntroduction: () => Promise.resolve(undefined),
+  delegate: () => undefined,
   callingClusters: () => [],
   clusterMismatch: () => undefined,
   serve: () => undefined,

@@ -50,7 +50,7 @@ const maxLinesPerMessage = 100
 
 function filtered(logger: Logger, name: LoggerName, control: LogControl, limit: LogLimit): ControlledLogger {
   const unlimited =
-    (level: 'debug' | 'fatal') =>
+    (level: 'debug' | 'warn' | 'fatal') =>
     (fields: object, message: string): void => {
       if (control.levels.isEnabled(name, level)) logger[level](fields, message)
     }
@@ -65,7 +65,8 @@ function filtered(logger: Logger, name: LoggerName, control: LogControl, limit: 
     control,
     debug: unlimited('debug'),
     info: limited('info'),
-    warn: limited('warn'),
+    // The audit log limits the denials of each principal, so that one client cannot hide those of the others.
+    warn: name === 'audit' ? unlimited('warn') : limited('warn'),
     error: limited('error'),
     fatal: unlimited('fatal'),
     child: (fields) =>

@@ -1,72 +1,155 @@
 /**
  * Authentication and authorization for the HTTP listener of a node. If Kafka clients must authenticate, HTTP clients
- * must too, with the same users and passwords. The node then connects to the cluster as that user, so the same ACLs and
- * quotas apply.
+ * must too. The node then reaches the brokers with the client's principal and address, so the same ACLs and quotas apply.
  */
-import { delay } from '../../../io/delay.ts'
 import { checkServerIdentity } from 'node:tls'
 import { loginOf } from '../../../client/sasl.ts'
 import type { Connect } from '../../../client/deps.ts'
 import { connectorWithTls, connectTcp } from '../../../client/tcp.ts'
-import type { AclOperation } from '../../../common/acls.ts'
-import { listenerConfig, plainUsers } from '../../../config/listener-configs.ts'
-import { type BrokerConfig, explicit, httpRequiresAuthentication } from '../../../config/resolve.ts'
-import type { HttpOptions, LocalNode, LogIn } from '../../../web/http/types.ts'
+import { type AclOperation, anyName, anyUser } from '../../../common/acls.ts'
+import { messageOf } from '../../../common/errors.ts'
+import type { Millis } from '../../../common/ids.ts'
+import { type HttpSecurity, httpSecurity } from '../../../config/http-security.ts'
+import { protocolOf } from '../../../config/listener-configs.ts'
+import type { BrokerConfig } from '../../../config/resolve.ts'
+import type { SocketBudget } from '../../../io/socket-budget.ts'
+import { HttpFailure } from '../../../web/http/failure.ts'
+import type { AuthenticatedUser, Credentials, LocalNode, LogIn } from '../../../web/http/types.ts'
+import type { Authorizer } from '../../authorizer/authorizer.ts'
+import { canonicalHost } from '../../authorizer/host.ts'
+import { spellingsOf } from '../../authorizer/principal-spellings.ts'
 import { emptySecurity, type SecurityImage } from '../../metadata/security-image.ts'
 import { clusterResource } from '../../server/security/authorization.ts'
-import { credentialsIn } from '../../server/security/sasl/credentials.ts'
-import { clusterPasswords, listedPasswords } from '../../server/security/sasl/plain.ts'
-import { configuredAuthorizer } from './authorizer.ts'
-import { type ListenerSecurityDeps, refusalLog, tlsOptions } from './listener-security.ts'
+import { credentialsIn, credentialVersion, hasCredentials } from '../../server/security/sasl/credentials.ts'
 import type { LocalNodeView } from '../local-node.ts'
-import type { SocketBudget } from '../../../io/socket-budget.ts'
+import { configuredAuthorizer } from './authorizer.ts'
+import { type Caller, delegatedConnect, type DelegationDeps, failedChannel } from './delegated-connect.ts'
+import { secretVerifier, type Verified, type VerifySecret } from './http-credentials.ts'
+import { type ListenerSecurityDeps, tlsOptions } from './listener-security.ts'
 
-/** The host that ACLs see for requests that a node sends to itself. */
 const ownHost = '127.0.0.1'
+const anonymous = 'User:ANONYMOUS'
+/** Credentials are verified again after this time, because the key that signed a token may have been withdrawn. */
+const trustMs: Millis = 60_000
 
-/** The access settings of the HTTP server. */
-export interface HttpAccess extends Pick<HttpOptions, 'logIn'> {
-  /** The view of the node that unauthenticated clients get. */
-  readonly node: LocalNode
+type AccessDeps = DelegationDeps & ListenerSecurityDeps & { readonly sockets: SocketBudget }
+
+/** The access rules of one HTTP listener. */
+export class HttpAccess {
+  /** Undefined if all clients have the same permissions, and therefore share `connect`. */
+  readonly logIn: LogIn | undefined
   readonly connect: Connect
-}
+  readonly #name: string
+  readonly #deps: AccessDeps
+  readonly #authorizer: Authorizer | undefined
+  readonly #verifiers = new Map<string, VerifySecret>()
 
-/** Derives the access settings from the config. */
-export function httpAccess(
-  config: BrokerConfig,
-  view: LocalNodeView,
-  deps: ListenerSecurityDeps,
-  sockets: SocketBudget,
-): HttpAccess {
-  const security = (): SecurityImage => view.parts.quorum?.image.security ?? emptySecurity
-  const authorizer = configuredAuthorizer(config, () => security().acls)
-  const audit = deps.logger.child({ name: 'audit' })
-  const nodeFor = (principal: string): LocalNode =>
-    authorizer === undefined
-      ? view
-      : restricted(
-          view,
-          (operation) => authorizer.allows({ principal, host: ownHost }, operation, clusterResource),
-          (action) => audit.info({ principal, api: 'HTTP', result: 'allowed', what: action }, action),
-        )
-  let connector: Connect | undefined
-  const connect: Connect = (address, events) => {
-    connector ??= within(sockets, connectorFor(config, view.clientListener, deps))
-    return connector(address, events)
+  constructor(name: string, deps: AccessDeps) {
+    const { config, view, sockets } = deps
+    this.#name = name
+    this.#deps = deps
+    this.#authorizer = configuredAuthorizer(config, () => this.#security.acls)
+    const { saslOf, certificatesOf, hasOwnRules } = this.#rules
+    const isShared = (this.#authorizer ?? saslOf ?? certificatesOf) === undefined
+    this.logIn = isShared ? undefined : (credentials) => this.#authenticate(credentials)
+    const proof = { mechanism: undefined, hasCertificate: false, hasOwnRules, isStored: false }
+    const delegated = this.#connectAs({ principal: anonymous, host: ownHost, ...proof })
+    const plain = within(sockets, connectTcp)
+    this.connect = (address, events) =>
+      (protocolOf(config, view.clientListener).tls ? delegated : plain)(address, events)
   }
-  const access = { node: nodeFor('User:ANONYMOUS'), connect }
-  return httpRequiresAuthentication(config)
-    ? { ...access, logIn: logInAt(config, view, security, { connect, nodeFor }, deps) }
-    : access
+
+  get #security(): SecurityImage {
+    return this.#deps.view.parts.quorum?.image.security ?? emptySecurity
+  }
+
+  get #rules(): HttpSecurity {
+    return httpSecurity(this.#deps.config, this.#name, this.#deps.view.clientListener)
+  }
+
+  async #authenticate({ secret, certificate, remote }: Credentials): Promise<AuthenticatedUser | undefined> {
+    const { saslOf, certificatesOf, hasOwnRules, allowsAnonymous } = this.#rules
+    const checked = this.#security
+    const hasSecret = saslOf !== undefined && secret !== undefined
+    const isStarting = this.#deps.view.parts.quorum === undefined
+    const verified = hasSecret ? await this.#verifierOf(saslOf)(secret, remote) : undefined
+    if (hasSecret && verified === undefined && isStarting)
+      throw new HttpFailure(503, 'BROKER_NOT_AVAILABLE', 'The node is starting, and does not know its users yet.')
+    if (saslOf !== undefined && verified === undefined && (hasSecret || !allowsAnonymous)) return undefined
+    const hasCertificate = certificate !== undefined && certificate !== anonymous
+    // As on a client listener, a certificate identifies the user only where SASL does not.
+    const principal = verified
+      ? `User:${verified.user}`
+      : ((saslOf === undefined ? certificate : undefined) ?? anonymous)
+    const proof = { mechanism: verified?.sasl.mechanism, hasCertificate, hasOwnRules }
+    const caller = { principal, host: canonicalHost(remote), ...proof, isStored: verified?.isStored === true }
+    const user = this.#userOf(caller, verified, checked)
+    if (certificatesOf === undefined || hasCertificate || (allowsAnonymous && verified === undefined)) return user
+    const advice = this.#name === 'HTTPS' ? '' : ' Set samsa.http.listener=https://… to accept certificates.'
+    return { ...user, missing: `A client certificate is required, as on the listener ${certificatesOf}.${advice}` }
+  }
+
+  #verifierOf(listener: string): VerifySecret {
+    const find = credentialsIn(() => this.#security)
+    const verifier = this.#verifiers.get(listener) ?? secretVerifier(this.#deps.config, listener, find, this.#deps)
+    this.#verifiers.set(listener, verifier)
+    return verifier
+  }
+
+  #userOf(caller: Caller, verified: Verified | undefined, checked: SecurityImage): AuthenticatedUser {
+    const { view, clock, random } = this.#deps
+    const { principal, host, isStored, mechanism = '' } = caller
+    const versionIn = (image: SecurityImage): string => (isStored ? credentialVersion(image, principal) : '')
+    const version = versionIn(checked)
+    const trustedUntil = clock.monotonic() + Math.min(trustMs, (verified?.expiresAt ?? Infinity) - clock.now())
+    return {
+      identity: `${mechanism} ${version} ${principal}`,
+      host,
+      client: { connect: this.#connectAs(caller), login: verified && loginOf(verified.sasl, random) },
+      node: this.#nodeFor(caller),
+      expiresAt: verified?.expiresAt,
+      isCurrent: () => clock.monotonic() < trustedUntil && version === versionIn(this.#security),
+      hasHostAcls: () =>
+        [...this.#security.acls.values()].some(
+          (acl) =>
+            acl.host !== anyName && (acl.principal === anyUser || spellingsOf(acl.principal).includes(principal)),
+        ),
+      onRevoked: (revoked) =>
+        view.parts.quorum?.subscribe((_, { security }) => {
+          if (isStored && !hasCredentials(security, principal)) revoked()
+        }),
+    }
+  }
+
+  #connectAs(caller: Caller): Connect {
+    const { config, view, sockets } = this.#deps
+    const direct: Connect = (address, events) => {
+      try {
+        return connectorFor(config, view.clientListener, this.#deps)(address, events)
+      } catch (error) {
+        return failedChannel(events, messageOf(error))
+      }
+    }
+    return within(sockets, delegatedConnect(this.#deps, caller, direct))
+  }
+
+  #nodeFor({ principal, host }: Caller): LocalNode {
+    const { view, logger } = this.#deps
+    const authorizer = this.#authorizer
+    if (authorizer === undefined) return view
+    return restricted(
+      view,
+      (operation) => authorizer.allows({ principal, host }, operation, clusterResource),
+      (what) =>
+        logger.child({ name: 'audit' }).info({ principal, remote: host, api: 'HTTP', result: 'allowed', what }, what),
+    )
+  }
 }
 
 /** Returns a connector that counts its sockets. Without a descriptor, a connection fails and the client retries. */
 function within(sockets: SocketBudget, connect: Connect): Connect {
   return (address, listener) => {
-    if (!sockets.take('http_outgoing')) {
-      queueMicrotask(() => listener.onClose(new Error('the node has too few file descriptors')))
-      return { write: () => undefined, close: () => undefined }
-    }
+    if (!sockets.take('http_outgoing')) return failedChannel(listener, 'the node has too few file descriptors')
     const onClose = (error: Error | undefined): void => {
       sockets.release('http_outgoing')
       listener.onClose(error)
@@ -105,8 +188,8 @@ function restricted(
 }
 
 /**
- * Returns a connector that uses no client certificate, because the node's certificate would give HTTP clients its
- * permissions.
+ * Returns a connector for brokers of earlier releases. It uses no client certificate, because the node's certificate
+ * would give HTTP clients its permissions.
  */
 function connectorFor(config: BrokerConfig, listener: string, { clock, logger }: ListenerSecurityDeps): Connect {
   const tls = tlsOptions(config, listener, clock, logger)
@@ -118,33 +201,4 @@ function connectorFor(config: BrokerConfig, listener: string, { clock, logger }:
     // The node connects to itself on loopback, which its certificate does not need to list.
     checkServerIdentity: (host, certificate) => (host === ownHost ? undefined : checkServerIdentity(host, certificate)),
   })
-}
-
-function logInAt(
-  config: BrokerConfig,
-  view: LocalNodeView,
-  security: () => SecurityImage,
-  { connect, nodeFor }: { readonly connect: Connect; readonly nodeFor: (principal: string) => LocalNode },
-  { clock, random, logger }: ListenerSecurityDeps,
-): LogIn {
-  const find = credentialsIn(security)
-  const ofCluster = clusterPasswords(find)
-  const logFailure = refusalLog('HTTP', clock, logger)
-  return async (user, password, remote) => {
-    const listener = view.clientListener
-    const mechanisms = listenerConfig(config, config[explicit], listener)['sasl.enabled.mechanisms']
-    const scram = (['SCRAM-SHA-512', 'SCRAM-SHA-256'] as const).filter((candidate) => mechanisms.includes(candidate))
-    const own = scram.find((candidate) => find(user, candidate).exists)
-    const mechanism = own ?? (mechanisms.includes('PLAIN') ? 'PLAIN' : scram[0])
-    const listed = own === undefined ? plainUsers(config[explicit], listener) : undefined
-    const check = listed === undefined ? ofCluster : listedPasswords(listed)
-    if (mechanism !== undefined && (await check(user, password)))
-      return {
-        client: { connect, login: loginOf({ mechanism, username: user, password }, random) },
-        node: nodeFor(`User:${user}`),
-      }
-    logFailure(remote, mechanism ?? '', user, 'unknown user or wrong password')
-    await delay(clock, config['connection.failed.authentication.delay.ms'])
-    return undefined
-  }
 }

@@ -5,6 +5,7 @@ import { type ListenerConfig, listenerConfig, plainUsers, protocolOf } from '../
 import { type BrokerConfig, explicit, httpListener, listenersOf } from '../../../config/resolve.ts'
 import type { SaslMechanism } from '../../../config/sasl-configs.ts'
 import { parseSuperUsers } from '../../../config/security-configs.ts'
+import { spellingsOf } from '../../authorizer/principal-spellings.ts'
 import { TlsTransport } from '../../rpc/tls-transport.ts'
 import type { PeerTransport } from '../../rpc/transport.ts'
 import type { FindCredential } from '../../server/security/sasl/credentials.ts'
@@ -16,7 +17,7 @@ import { distinguishedName, principalMapping } from '../../server/security/princ
 import { scramExchange } from '../../server/security/sasl/scram.ts'
 import type { TlsOptions } from '../../tls/acceptor.ts'
 import { KeyFiles } from './key-files.ts'
-import { tokenKeys } from './token-keys.ts'
+import { listenerTokenKeys } from './token-keys.ts'
 import { reportTokenRules, tokenRules } from './token-rules.ts'
 import { StartError } from '../types.ts'
 
@@ -96,7 +97,7 @@ export function peerTransport(
 ): PeerTransport | undefined {
   const options = tlsOptions(config, listener, clock, logger, 'required')
   if (options === undefined) return undefined
-  const nodes = parseSuperUsers(config['samsa.peer.principals'] ?? config['super.users'])
+  const nodes = parseSuperUsers(config['samsa.peer.principals'] ?? config['super.users']).flatMap(spellingsOf)
   const checksHost = listenerConfig(config, config[explicit], listener)['ssl.endpoint.identification.algorithm'] !== ''
   const allowsPlaintext = config['samsa.peer.plaintext'] === 'allowed'
   return new TlsTransport({ ...options, nodes, checksHost, allowsPlaintext }, { clock, logger })
@@ -130,20 +131,14 @@ export function loginOptions(
     PLAIN: () => plainExchange(checkPassword),
     OAUTHBEARER: () => oauthExchange(findKey, tokenRules(own), () => clock.now()),
   }
-  const findKey = tokenKeys(
-    own['sasl.oauthbearer.jwks.endpoint.url'] ?? '',
-    own['sasl.oauthbearer.jwks.endpoint.refresh.ms'],
-    {
-      clock,
-      logger,
-    },
-  )
+  const findKey = listenerTokenKeys(config, listener, { clock, logger })
   const nonce = (): string => random.uuid() + random.uuid()
   const logRefusal = refusalLog(listener, clock, logger)
   return {
     mechanisms: new Map(
       Object.entries(start).filter(([mechanism]) => own['sasl.enabled.mechanisms'].includes(mechanism)),
     ),
+    storedMechanisms: ['SCRAM-SHA-256', 'SCRAM-SHA-512', ...(users === undefined ? ['PLAIN'] : [])],
     maxSessionMs: own['connections.max.reauth.ms'],
     failureDelayMs: config['connection.failed.authentication.delay.ms'],
     maxFrameBytes: own['sasl.server.max.receive.size'],

@@ -7,7 +7,7 @@ import type { Topology } from '../live/topology.ts'
 import type { HttpOptions } from '../types.ts'
 import { streamed, type StreamDeps } from '../stream.ts'
 import { clusterMetrics } from './cluster-metrics.ts'
-import { metricsText, metricsType, single } from '../../../common/metric-families.ts'
+import { type MetricFamily, metricsText, metricsType, single } from '../../../common/metric-families.ts'
 import type { HealthWatch } from '../live/health-watch.ts'
 import { withTimeLimit } from '../../../client/time-limit.ts'
 import { assessmentMetrics } from './assessment-metrics.ts'
@@ -15,6 +15,17 @@ import { assessmentMetrics } from './assessment-metrics.ts'
 /** Prometheus's default timeout. A node waits for the network during at most half of a scrape's timeout. */
 const defaultScrapeSeconds = 10
 const maxScrapeSeconds = 3600
+
+const clusterUp = (value: 0 | 1): MetricFamily =>
+  single('samsa_cluster_up', 'gauge', '1 if the cluster responded during this scrape, otherwise 0.', value)
+
+/** Creates the `/metrics` route for a client that has no access to the cluster. */
+export function nodeMetricsRoute(node: HttpOptions['node']): Hono {
+  return new Hono().get('/metrics', async (context) => {
+    const texts = metricsText([...((await node?.metrics()) ?? []), clusterUp(0)])
+    return context.body([...texts].join(''), 200, { 'Content-Type': metricsType })
+  })
+}
 
 /** Creates the `/metrics` route. */
 export function metricsRoutes(
@@ -43,12 +54,7 @@ export function metricsRoutes(
       fromNetwork(clusterMetrics(kafka, topology, node?.nodeId)),
       fromNetwork(watch.recent()),
     ])
-    const up = single(
-      'samsa_cluster_up',
-      'gauge',
-      '1 if the cluster responded during this scrape, otherwise 0.',
-      shared === undefined ? 0 : 1,
-    )
+    const up = clusterUp(shared === undefined ? 0 : 1)
     context.header('Content-Type', metricsType)
     return streamed(context, streams, async (write) => {
       for (const text of metricsText([...own, up, ...assessmentMetrics(observation?.health), ...(shared ?? [])])) {

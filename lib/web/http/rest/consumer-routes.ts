@@ -7,12 +7,14 @@ import { body, numberText, query, whole } from '../input.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import { RestConsumer } from './consumer.ts'
 import { RestFailure } from './failure.ts'
+import { rejectMisspelled, unprocessable } from './fields.ts'
+import { MemoryAccount } from '../../../io/memory-pool.ts'
+import { onClosed, responseHolder } from '../budget.ts'
 import { formatOf, plainType, typeOf } from './formats.ts'
-import { Instances } from './instances.ts'
+import type { Instances } from './instances.ts'
 import type { AppBindings } from '../app-server.ts'
 
 const defaultWaitMs: Millis = 1000
-const defaultMaxBytes = 64 * 1024 * 1024
 
 const flag = v.union([
   v.boolean(),
@@ -21,14 +23,18 @@ const flag = v.union([
     v.transform((text) => text === 'true'),
   ),
 ])
-const creation = v.object({
+const creation = v.looseObject({
   name: v.optional(v.string()),
   id: v.optional(v.string()),
-  format: v.optional(v.picklist(['json', 'binary'], 'Expected json or binary.'), 'binary'),
-  'auto.offset.reset': v.optional(v.picklist(['earliest', 'latest', 'none']), 'latest'),
+  format: v.optional(
+    v.pipe(v.string(), v.toLowerCase(), v.picklist(['json', 'binary'], 'Expected json or binary.')),
+    'binary',
+  ),
+  'auto.offset.reset': v.optional(v.picklist(['earliest', 'latest', 'none'])),
   'auto.commit.enable': v.optional(flag),
   /** The name that another REST proxy uses for this option. */
-  'enable.auto.commit': v.optional(flag, true),
+  'enable.auto.commit': v.optional(flag),
+  'fetch.min.bytes': v.nullish(v.union([whole(-1), numberText(-1)]), 0),
   'consumer.request.timeout.ms': v.optional(v.union([whole(1), numberText(1)]), defaultWaitMs),
 })
 const partition = v.object({ topic: v.string(), partition: whole(0) })
@@ -39,7 +45,7 @@ const position = v.object({
   offset: whole(0),
   metadata: v.optional(v.nullable(v.string())),
 })
-const subscription = v.object({
+const subscription = v.looseObject({
   topics: v.optional(v.array(v.string())),
   topic_pattern: v.optional(v.nullable(v.string())),
 })
@@ -48,18 +54,20 @@ const reading = v.object({ timeout: v.optional(numberText(-1), '-1'), max_bytes:
 const instance = '/:group/instances/:instance'
 
 /** Creates the routes under `/consumers`. */
-export function restConsumerRoutes(kafka: Kafka, stopped: AbortSignal): Hono {
+export function restConsumerRoutes(kafka: Kafka, instances: Instances): Hono {
   const routes = new Hono()
-  const instances = new Instances(kafka, stopped)
-  routes.post('/:group', async (context) => {
+  // The examples in Confluent's documentation end this path with a slash.
+  routes.on('POST', ['/:group', '/:group/'], async (context) => {
     const request = await body(context, creation)
+    rejectMisspelled(Object.keys(request), ['auto.offset.reset', 'auto.commit.enable', 'enable.auto.commit'])
     const group = context.req.param('group')
     const name = request.name ?? request.id ?? `rest-consumer-${kafka.deps.random.uuid()}`
     const options = {
       groupId: group,
       format: request.format,
-      offsetReset: request['auto.offset.reset'],
-      autoCommit: request['auto.commit.enable'] ?? request['enable.auto.commit'],
+      offsetReset: request['auto.offset.reset'] ?? 'latest',
+      autoCommit: request['auto.commit.enable'] ?? request['enable.auto.commit'] ?? true,
+      minBytes: request['fetch.min.bytes'],
       maxWaitMs: request['consumer.request.timeout.ms'],
     }
     instances.add(group, name, new RestConsumer(kafka, options))
@@ -81,7 +89,9 @@ export function restConsumerRoutes(kafka: Kafka, stopped: AbortSignal): Hono {
 /** Adds the routes for subscriptions, assignments and positions. */
 function addTopicChoice(routes: Hono, kafka: Kafka, instances: Instances): void {
   routes.post(`${instance}/subscription`, async (context) => {
-    const { topics = [], topic_pattern: pattern } = await body(context, subscription)
+    const request = await body(context, subscription)
+    rejectMisspelled(Object.keys(request), Object.keys(subscription.entries))
+    const { topics = [], topic_pattern: pattern } = request
     await instances.get(context).subscribe(topics, pattern ?? undefined)
     return done(context)
   })
@@ -128,12 +138,29 @@ function addReading(routes: Hono, instances: Instances): void {
         'The requested embedded data format does not match the deserializer for this consumer instance',
       )
     const { timeout, max_bytes: maxBytes } = query(context, reading)
-    const texts = await consumer.records(maxBytes > 0 ? maxBytes : defaultMaxBytes, timeout > 0 ? timeout : maxWaitMs)
+    const { incoming, outgoing, memory } = context.env as AppBindings
+    if (incoming.method === 'HEAD') return context.body(null, 200, { 'Content-Type': typeOf(format) })
+    const left = new AbortController()
+    const account = new MemoryAccount(responseHolder(outgoing))
+    onClosed(outgoing, () => {
+      left.abort()
+      memory.set(account, 0)
+    })
+    const texts = await consumer.records({
+      maxBytes: maxBytes > 0 ? maxBytes : Infinity,
+      waitMs: timeout > 0 ? timeout : maxWaitMs,
+      left: left.signal,
+      isConnected: () => !left.signal.aborted && !incoming.socket.readableEnded && !incoming.socket.destroyed,
+      account,
+    })
     return context.body(`[${texts.join(',')}]`, 200, { 'Content-Type': typeOf(format) })
   })
 
   routes.post(`${instance}/offsets`, async (context) => {
-    const { offsets } = await body(context, v.object({ offsets: v.optional(v.array(position)) }))
+    const { offsets, ...others } = await body(context, v.looseObject({ offsets: v.optional(v.array(position)) }))
+    // A request without offsets commits all delivered records, which a client that names a position does not want.
+    if (offsets === undefined && /"(topic|partition|offset)(s":\[[^\]]|")/i.test(JSON.stringify(others)))
+      throw unprocessable('Expected {"offsets": [{"topic", "partition", "offset"}]}, or no body to commit all records.')
     // This API commits the offset of the last processed record, whereas Kafka stores the offset of the next one.
     const next = offsets?.map(({ topic, partition: index, offset, metadata }) => ({
       topic,

@@ -6,9 +6,10 @@ import type { RecordChunk } from '../../../client/consumer/fetched-batches.ts'
 import { GroupConsumer } from '../../../client/consumer/group-consumer.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { GroupCoordinator } from '../../../client/group-coordinator.ts'
-import type { NamedPartition } from '../../../client/topic-partition.ts'
+import { type NamedPartition, partitionKey } from '../../../client/topic-partition.ts'
 import type { Millis, Offset } from '../../../common/ids.ts'
 import { delay } from '../../../io/delay.ts'
+import type { MemoryAccount } from '../../../io/memory-pool.ts'
 import { httpClientId, type Kafka, timeoutMs } from '../kafka.ts'
 import { RestFailure } from './failure.ts'
 import { type Format, recordText } from './formats.ts'
@@ -21,7 +22,34 @@ export interface RestConsumerOptions {
   readonly offsetReset: 'earliest' | 'latest' | 'none'
   readonly autoCommit: boolean
   readonly maxWaitMs: Millis
+  /** A poll waits for this many bytes of keys and values, but no longer than its timeout. */
+  readonly minBytes: number
 }
+
+/** A request for records. */
+export interface Poll {
+  /** The limit for keys and values. A single larger record is delivered. */
+  readonly maxBytes: number
+  readonly waitMs: Millis
+  /** Aborted soon after `isConnected` has become false. */
+  readonly left: AbortSignal
+  isConnected(): boolean
+  /** The memory of the response. */
+  readonly account: MemoryAccount
+}
+
+/** A record that a poll has collected but not delivered. Without a text, the entry stands for transaction markers. */
+interface Collected {
+  readonly held: AssignedPartition
+  readonly nextOffset: Offset
+  readonly text: string | undefined
+}
+
+/** The limit for the text of a response. */
+const maxResponseLength = 8 << 20
+/** A poll that has enough records waits this long for each further batch, and at most `maxFillMs` for all of them. */
+const lingerMs: Millis = 20
+const maxFillMs: Millis = 500
 
 const autoCommitMs: Millis = 5000
 const assignmentCheckMs: Millis = 5
@@ -35,12 +63,16 @@ export class RestConsumer {
   #deliveredBytes = 0
   #consumer: GroupConsumer | undefined
   #topics: readonly string[] = []
+  #isSubscribed = false
   #partitions: readonly NamedPartition[] | undefined
   #next: Promise<void> | undefined
-  /** The current chunk, of which `#taken` records have been delivered. `#held` is its partition. */
+  readonly #waiting = new Set<(hasArrived: boolean) => void>()
+  /** The current chunk, of which `#taken` records have been collected. `#held` is its partition. */
   #chunk: RecordChunk | undefined
   #taken = 0
   #held: AssignedPartition | undefined
+  /** These records count as processed only once a connected client gets them. */
+  #collected: Collected[] = []
   #failure: Error | undefined
   /** Time of the last request. */
   usedAt: Millis
@@ -65,6 +97,7 @@ export class RestConsumer {
       throw new RestFailure(409, 40903, 'Illegal state: Subscription to topics and partitions are mutually exclusive')
     await this.unsubscribe()
     this.#topics = topics
+    this.#isSubscribed = topics.length > 0 || pattern !== undefined
     this.#open('newest', topics, pattern)
   }
 
@@ -73,8 +106,10 @@ export class RestConsumer {
     this.#consumer = undefined
     this.#memory?.close()
     this.#topics = []
+    this.#isSubscribed = false
     this.#partitions = undefined
     this.#chunk = undefined
+    this.#collected = []
     this.#next = undefined
     this.#failure = undefined
     try {
@@ -86,30 +121,40 @@ export class RestConsumer {
 
   /** Reads these partitions without joining the group. Throws RestFailure. */
   async assign(partitions: readonly NamedPartition[]): Promise<void> {
-    if (this.#topics.length > 0)
+    if (this.#isSubscribed)
       throw new RestFailure(409, 40903, 'Illegal state: Subscription to topics and partitions are mutually exclusive')
+    if (this.#partitions === undefined && this.#consumer !== undefined) await this.unsubscribe()
     if (this.#partitions === undefined) this.#open('manual', [], undefined)
     this.#partitions = partitions
     this.#consumer?.assign(partitions)
     // Wait for the assignment to take effect, because the client's next request may be a seek.
     const { clock } = this.#kafka.deps
     const deadline = clock.monotonic() + timeoutMs
-    while (this.assignment.length < partitions.length && clock.monotonic() < deadline)
+    const wanted = new Set(partitions.map(partitionKey))
+    const isInEffect = (current: readonly NamedPartition[]): boolean =>
+      current.length === wanted.size && current.every((assigned) => wanted.has(partitionKey(assigned)))
+    while (!isInEffect(this.assignment) && this.#partitions === partitions && clock.monotonic() < deadline)
       await delay(clock, assignmentCheckMs)
   }
 
   /** Moves the consumer to these offsets. Throws RestFailure. */
   seek(positions: readonly (NamedPartition & { readonly offset: Offset })[]): void {
-    for (const { topic, partition, offset } of positions) {
-      if (!this.assignment.some((assigned) => assigned.topic === topic && assigned.partition === partition))
+    const assigned = new Set(this.assignment.map(partitionKey))
+    for (const { topic, partition } of positions)
+      if (!assigned.has(partitionKey({ topic, partition })))
         throw new RestFailure(409, 40903, `Illegal state: No current assignment for partition ${topic}-${partition}`)
-      if (this.#chunk?.topic === topic && this.#chunk.partition === partition) this.#chunk = undefined
-      this.#consumer?.seek({ topic, partition }, offset)
-    }
+    for (const position of positions) this.#moveTo(position, position.offset)
   }
 
-  /** Returns the buffered records as JSON strings, or waits up to `waitMs` for the first ones to arrive. */
-  async records(maxBytes: number, waitMs: Millis): Promise<readonly string[]> {
+  #moveTo({ topic, partition }: NamedPartition, offset: Offset): void {
+    const isMoved = (other?: NamedPartition): boolean => other?.topic === topic && other.partition === partition
+    if (isMoved(this.#chunk)) this.#chunk = undefined
+    this.#collected = this.#collected.filter(({ held }) => !isMoved(held))
+    this.#consumer?.seek({ topic, partition }, offset)
+  }
+
+  /** Returns the available records as JSON strings, or waits for the first ones. Throws RestFailure. */
+  async records(poll: Poll): Promise<readonly string[]> {
     const consumer = this.#consumer
     if (consumer === undefined)
       throw new RestFailure(
@@ -117,33 +162,60 @@ export class RestConsumer {
         40903,
         'Illegal state: Consumer is not subscribed to any topics or assigned any partitions',
       )
-    const { clock } = this.#kafka.deps
-    const deadline = clock.monotonic() + Math.min(waitMs, this.options.maxWaitMs)
-    const texts: string[] = []
-    let bytes = 0
-    // Stop if another request has closed the consumer, which would otherwise make this a busy loop.
-    while (consumer === this.#consumer) {
-      if (this.#failure !== undefined) throw this.#failure
-      for (let record = this.#peek(); record !== undefined; record = this.#peek()) {
-        const text = recordText(this.#chunk?.topic ?? '', this.#chunk?.partition ?? 0, record, this.options.format)
-        if (texts.length > 0 && bytes + text.length > maxBytes) return texts
-        texts.push(text)
-        bytes += text.length
-        this.#deliveredBytes += text.length
-        this.#take(consumer, record.offset)
-      }
-      const leftMs = deadline - clock.monotonic()
-      if (texts.length > 0 || leftMs <= 0) return texts
-      this.#next ??= this.#receive(consumer)
-      await new Promise<void>((resolve) => {
-        const timer = clock.after(leftMs, resolve)
-        void this.#next?.then(() => {
-          timer.cancel()
-          resolve()
-        })
-      })
+    await this.#fill(consumer, poll)
+    if (consumer !== this.#consumer) return []
+    // Do not deliver records of a partition that was revoked, or records that were truncated from the log.
+    const valid = this.#collected.splice(0).filter(({ held, nextOffset }) => !held.isRevoked && nextOffset <= held.end)
+    if (!poll.isConnected()) {
+      for (const held of new Set(valid.map((entry) => entry.held))) this.#moveTo(held, held.position)
+      return []
     }
-    return texts
+    if (valid.length === 0 && this.#failure !== undefined) throw this.#failure
+    for (const { held, nextOffset } of valid) consumer.markProcessed(held.topic, held.partition, nextOffset)
+    return valid.flatMap(({ text }) => text ?? [])
+  }
+
+  async #fill(consumer: GroupConsumer, poll: Poll): Promise<void> {
+    const { memory, deps } = this.#kafka
+    const { format, maxWaitMs, minBytes } = this.options
+    let deadline = deps.clock.monotonic() + Math.min(poll.waitMs, maxWaitMs)
+    let [bytes, length] = [0, 0]
+    // Stop if another request has closed the consumer, which would otherwise make this a busy loop.
+    while (consumer === this.#consumer && this.#failure === undefined && poll.isConnected()) {
+      let record = this.#peek()
+      for (; record !== undefined; record = this.#peek()) {
+        bytes += (record.key?.length ?? 0) + (record.value?.length ?? 0)
+        if (length > 0 && (bytes > poll.maxBytes || length >= maxResponseLength)) break
+        const text = recordText(this.#chunk?.topic ?? '', this.#chunk?.partition ?? 0, record, format)
+        length += text.length
+        this.#collect(record.offset, text)
+      }
+      memory.set(poll.account, 2 * length)
+      if (record !== undefined || (length > 0 && !memory.hasRoom)) return
+      const now = deps.clock.monotonic()
+      const hasEnough = length > 0 && bytes >= minBytes
+      if (hasEnough) deadline = Math.min(deadline, now + maxFillMs)
+      const waitMs = Math.min(deadline - now, hasEnough ? lingerMs : Infinity)
+      if (waitMs <= 0 || !(await this.#awaitChunk(consumer, waitMs, poll.left))) return
+      if (deps.turns?.mayRun('REST Proxy polls') === false) await deps.turns.next('REST Proxy polls')
+    }
+  }
+
+  /** Resolves with whether the next chunk has arrived in time. */
+  #awaitChunk(consumer: GroupConsumer, waitMs: Millis, left: AbortSignal): Promise<boolean> {
+    this.#next ??= this.#receive(consumer)
+    return new Promise((resolve) => {
+      const end = (hasArrived: boolean): void => {
+        timer.cancel()
+        left.removeEventListener('abort', giveUp)
+        this.#waiting.delete(end)
+        resolve(hasArrived)
+      }
+      const giveUp = (): void => end(false)
+      const timer = this.#kafka.deps.clock.after(waitMs, giveUp)
+      left.addEventListener('abort', giveUp)
+      this.#waiting.add(end)
+    })
   }
 
   /** Commits these offsets, or by default the offsets of all delivered records. */
@@ -185,8 +257,7 @@ export class RestConsumer {
 
   /** Frees the memory of a client that is not polling. Its next request fetches the same records again. */
   #discardRecords(): void {
-    const next = this.#peek()
-    if (this.#chunk !== undefined && next !== undefined) this.#consumer?.seek(this.#chunk, next.offset)
+    if (this.#held !== undefined && this.#peek() !== undefined) this.#moveTo(this.#held, this.#held.position)
     this.#chunk = undefined
     this.#memory?.discard()
   }
@@ -200,24 +271,26 @@ export class RestConsumer {
       this.#taken = 0
       this.#held = consumer.processing
       consumer.release()
-      if (chunk?.records.length === 0) consumer.markProcessed(chunk.topic, chunk.partition, chunk.nextOffset)
+      if (chunk?.records.length !== 0 || this.#held === undefined) return
+      if (this.#collected.length === 0) consumer.markProcessed(chunk.topic, chunk.partition, chunk.nextOffset)
+      else this.#collected.push({ held: this.#held, nextOffset: chunk.nextOffset, text: undefined })
     } catch (error) {
       if (consumer === this.#consumer) this.#failure = error instanceof Error ? error : new Error(String(error))
     } finally {
       if (consumer === this.#consumer) this.#next = undefined
+      for (const end of [...this.#waiting]) end(true)
     }
   }
 
   #peek() {
     const next = this.#chunk?.records[this.#taken]
-    // Do not deliver records of a partition that was revoked, or records that were truncated from the log.
     return next !== undefined && this.#held?.isRevoked === false && next.offset < this.#held.end ? next : undefined
   }
 
-  #take(consumer: GroupConsumer, offset: Offset): void {
-    if (this.#chunk === undefined) return
-    const { topic, partition, records, nextOffset } = this.#chunk
-    this.#taken++
-    consumer.markProcessed(topic, partition, this.#taken === records.length ? nextOffset : offset + 1)
+  #collect(offset: Offset, text: string): void {
+    if (this.#chunk === undefined || this.#held === undefined) return
+    const nextOffset = ++this.#taken === this.#chunk.records.length ? this.#chunk.nextOffset : offset + 1
+    this.#deliveredBytes += text.length
+    this.#collected.push({ held: this.#held, nextOffset, text })
   }
 }

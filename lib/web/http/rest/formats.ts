@@ -1,8 +1,5 @@
 /** The embedded data formats of the Kafka REST Proxy API (v2), which determine how keys and values appear in JSON. */
 import type { ConsumedRecord } from '../../../client/consumer/fetched-batches.ts'
-import type { ProducerRecord } from '../../../client/producer/producer.ts'
-import { describeJsonError } from '../../../common/json-syntax.ts'
-import { inPairs, partsOf } from '../../../common/json-text.ts'
 import { RestFailure } from './failure.ts'
 
 /** An embedded format. With `json`, keys and values are arbitrary JSON; with `binary`, they are base64. */
@@ -55,56 +52,7 @@ function encodeData(bytes: Buffer | null, format: Format): string {
 /** Encodes a record as JSON text. */
 export function recordText(topic: string, partition: number, record: ConsumedRecord, format: Format): string {
   const [key, value] = [record.key, record.value].map((bytes) => encodeData(bytes, format))
-  return `{"topic":${JSON.stringify(topic)},"key":${key},"value":${value},"partition":${partition},"offset":${record.offset}}`
-}
-
-/** Parses the records of a produce request. Throws RestFailure. */
-export function recordsOf(body: string, format: Format | 'unnamed'): readonly ProducerRecord[] {
-  let parsed: unknown
-  try {
-    parsed = JSON.parse(body)
-  } catch {
-    throw new RestFailure(400, 400, `The body is not JSON: ${describeJsonError(body)}.`)
-  }
-  const records = typeof parsed === 'object' && parsed !== null && 'records' in parsed ? parsed.records : undefined
-  if (!Array.isArray(records) || records.length === 0)
-    throw new RestFailure(422, 422, 'records may not be empty: expected {"records": [{"value": …}]}.')
-  const texts = inPairs(partsOf(body)).find(([name]) => name === '"records"')?.[1] ?? '[]'
-  return partsOf(texts).map((text, index) => parseRecord(text, records[index], format))
-}
-
-function parseRecord(text: string, parsed: unknown, given: Format | 'unnamed'): ProducerRecord {
-  if (typeof parsed !== 'object' || parsed === null || !text.startsWith('{'))
-    throw new RestFailure(422, 422, 'A record must be an object with a value.')
-  const { partition } = parsed as { readonly partition?: unknown }
-  if (partition !== undefined && partition !== null && (!Number.isInteger(partition) || Number(partition) < 0))
-    throw new RestFailure(422, 422, 'partition must be a non-negative number.')
-  const fields = new Map(inPairs(partsOf(text)).map(([name = '', value = 'null']) => [name, value]))
-  const format = given === 'unnamed' ? inferFormat(fields) : given
-  const [key, value] = ['"key"', '"value"'].map((name) => decodeData(fields.get(name) ?? 'null', format))
-  return {
-    key: key ?? null,
-    value: value ?? null,
-    ...(typeof partition === 'number' ? { partition } : {}),
-  }
-}
-
-/** Infers the format: an object or a number implies `json`. Throws RestFailure if the record is ambiguous. */
-function inferFormat(fields: ReadonlyMap<string, string>): Format {
-  const texts = ['"key"', '"value"'].map((name) => fields.get(name) ?? 'null').filter((text) => text !== 'null')
-  if (texts.length === 0 || texts.some((text) => !text.startsWith('"'))) return 'json'
-  throw new RestFailure(
-    415,
-    415,
-    `The Content-Type does not specify a format. Send "Content-Type: ${typeOf('json')}" if ${texts.at(-1)?.slice(0, 50)} is text, or "Content-Type: ${typeOf('binary')}" if it is base64.`,
-  )
-}
-
-function decodeData(json: string, format: Format): Buffer | null {
-  if (json === 'null') return null
-  if (format === 'json') return Buffer.from(json)
-  const text: unknown = JSON.parse(json)
-  if (typeof text !== 'string' || !/^[\w+/-]*={0,2}$/.test(text))
-    throw new RestFailure(422, 42206, 'Keys and values must be in base64 with the binary format.')
-  return Buffer.from(text, 'base64')
+  const headers = record.headers.map((header) => ({ key: header.key, value: header.value?.toString('base64') ?? null }))
+  const more = headers.length === 0 ? '' : `,"headers":${JSON.stringify(headers)}`
+  return `{"topic":${JSON.stringify(topic)},"key":${key},"value":${value},"partition":${partition},"offset":${record.offset}${more}}`
 }

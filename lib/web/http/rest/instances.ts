@@ -1,4 +1,5 @@
 /** The registry of REST Proxy consumer instances. An instance is removed after five minutes without a request. */
+import { unescape } from 'node:querystring'
 import type { Context } from 'hono'
 import type { Millis } from '../../../common/ids.ts'
 import type { Kafka } from '../kafka.ts'
@@ -20,6 +21,16 @@ export class Instances {
     stopped.addEventListener('abort', () => {
       for (const consumer of this.#byName.values()) void consumer.close().catch(() => undefined)
     })
+  }
+
+  get isEmpty(): boolean {
+    return this.#byName.size === 0
+  }
+
+  /** Whether the path of a request belongs to one of these instances. */
+  serves(path: string): boolean {
+    const [, group = '', name = ''] = /^\/consumers\/([^/]+)\/instances\/([^/?]+)/.exec(path) ?? []
+    return this.#byName.has(unescape(`${group}/${name}`))
   }
 
   /** Adds an instance. Throws RestFailure if the name is taken or the limit is reached. */

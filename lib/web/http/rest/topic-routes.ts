@@ -8,7 +8,8 @@ import type { ProducerRecord } from '../../../client/producer/producer.ts'
 import { bodyBytes } from '../input.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import { kafkaCode, RestFailure } from './failure.ts'
-import { plainType, recordsOf, sentFormat } from './formats.ts'
+import { plainType, sentFormat } from './formats.ts'
+import { recordsOf } from './produce-request.ts'
 
 /** Creates the routes for topics and brokers. */
 export function restTopicRoutes(kafka: Kafka): Hono {
@@ -57,10 +58,10 @@ export function restTopicRoutes(kafka: Kafka): Hono {
   async function produce({ producer, cluster }: Kafka, context: Context, partition: number | undefined) {
     const topic = context.req.param('topic') ?? ''
     const format = sentFormat(context.req.header('content-type'))
-    const records = recordsOf((await bodyBytes(context)).toString(), format)
+    const records = recordsOf(await bodyBytes(context), format, { topic, partition })
     await cluster.topic(topic)
     const send = (record: ProducerRecord) =>
-      producer.send(topic, partition === undefined ? record : { ...record, partition }).then(
+      producer.send(topic, record).then(
         ({ partition: index, offset }) => ({ partition: index, offset, error_code: null, error: null }),
         (error: unknown) => ({
           partition: null,

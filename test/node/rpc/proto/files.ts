@@ -10,6 +10,7 @@ import { introductionCodec } from '../../../../lib/node/rpc/introduction.ts'
 import * as batches from '../../../../lib/node/broker/corruption/batch-copies.ts'
 import * as repair from '../../../../lib/node/broker/repair/repair-queries.ts'
 import { appliedCodec } from '../../../../lib/node/start/membership/change-barrier.ts'
+import { delegationCodec } from '../../../../lib/node/rpc/delegation.ts'
 import * as relay from '../../../../lib/node/start/relay/relay-codec.ts'
 
 /** A node has one codec for each kind of request. They differ only in their response, so one message describes all. */
@@ -61,6 +62,7 @@ export const protoFiles = [
     Request: relay.requestCodec,
     Response: relay.responseCodec,
     OffsetResponse: relay.offsetCodec,
+    Delegation: delegationCodec,
   }),
   file('applied', 'The request with which a broker waits until a peer has applied a change.', {
     Request: appliedCodec,

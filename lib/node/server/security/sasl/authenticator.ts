@@ -20,6 +20,8 @@ import type { ProvisionalSession } from '../../network/stale-requests.ts'
 /** The SASL settings of a listener. */
 export interface SaslOptions {
   readonly mechanisms: ReadonlyMap<string, () => SaslExchange>
+  /** The mechanisms that check the passwords that the cluster stores. */
+  readonly storedMechanisms: readonly string[]
   /** The lifetime of a session; 0 means no limit. */
   readonly maxSessionMs: Millis
   /** The delay before the response to a failed authentication. */
@@ -33,7 +35,7 @@ export interface SaslOptions {
 
 /** Callbacks through which the connection learns the result of its authentication. */
 export interface SaslOutcome {
-  succeeded(): void
+  succeeded(principal: string, mechanism: string): void
   /** Must close the connection once the response is sent. */
   failed(): void
 }
@@ -163,7 +165,7 @@ export class SaslAuthenticator implements RequestDispatcher {
       provisional: this.#dispatcher.staleRequests?.authenticated(`User:${step.user}`),
       expiresAt: lifetimeMs === 0 ? Infinity : this.#options.clock.monotonic() + lifetimeMs,
     }
-    this.#outcome.succeeded()
+    this.#outcome.succeeded(this.#session.principal, mechanism)
     return reply(header, step.message, lifetimeMs)
   }
 

@@ -4,12 +4,17 @@
  */
 import { createHash, pbkdf2, timingSafeEqual } from 'node:crypto'
 import { promisify } from 'node:util'
-import { scramKeys } from '../../../../protocol/scram.ts'
-import type { FindCredential } from './credentials.ts'
+import { scramKeys, type ScramMechanism } from '../../../../protocol/scram.ts'
+import type { FindCredential, FoundCredential } from './credentials.ts'
 import { rejected, type SaslExchange } from './exchange.ts'
 
-/** Whether this is the password of the user. Aborting `signal` skips the check. */
-export type CheckPassword = (user: string, password: string, signal?: AbortSignal) => boolean | Promise<boolean>
+/** Whether this is the password of the user. Aborting `signal` skips the check. `only` selects a credential. */
+export type CheckPassword = (
+  user: string,
+  password: string,
+  signal?: AbortSignal,
+  only?: ScramMechanism,
+) => boolean | Promise<boolean>
 
 /** Kafka's error message for invalid credentials. */
 const invalidCredentials = 'Authentication failed: Invalid username or password'
@@ -42,26 +47,31 @@ const derive = promisify(pbkdf2)
  */
 export function clusterPasswords(find: FindCredential): CheckPassword {
   let last: Promise<unknown> = Promise.resolve()
-  return (user, password, signal) => {
-    const isRight = last.then(() => signal?.aborted !== true && isPassword(find, user, password))
+  return (user, password, signal, only) => {
+    const lookUp = (): FoundCredential => (only ? find(user, only) : find(user, 'SCRAM-SHA-256', 'SCRAM-SHA-512'))
+    const isRight = last.then(() => signal?.aborted !== true && isPassword(lookUp, password))
     last = isRight.catch(() => undefined)
     return isRight
   }
 }
 
-async function isPassword(find: FindCredential, user: string, password: string): Promise<boolean> {
-  const { credential, exists } = find(user, 'SCRAM-SHA-256', 'SCRAM-SHA-512')
+async function isPassword(lookUp: () => FoundCredential, password: string): Promise<boolean> {
+  const { credential, exists } = lookUp()
   const { mechanism, salt, iterations, storedKey } = credential
   const [hash, length] = mechanism === 'SCRAM-SHA-256' ? (['sha256', 32] as const) : (['sha512', 64] as const)
   const salted = await derive(password, Buffer.from(salt, 'base64'), iterations, length, hash)
+  // The user may have been deleted in the meantime.
+  if (lookUp().credential.storedKey !== storedKey) return false
   return timingSafeEqual(scramKeys(mechanism, salted).storedKey, Buffer.from(storedKey, 'base64')) && exists
 }
 
 /** Checks passwords against a fixed map of users. */
-export function listedPasswords(users: ReadonlyMap<string, string>): CheckPassword {
+export function listedPasswords(users: ReadonlyMap<string, readonly string[]>): CheckPassword {
   const digest = (text: string): Buffer => createHash('sha256').update(text).digest()
   return (user, password) => {
     const expected = users.get(user)
-    return timingSafeEqual(digest(password), digest(expected ?? '')) && expected !== undefined
+    return (
+      (expected ?? ['']).some((valid) => timingSafeEqual(digest(password), digest(valid))) && expected !== undefined
+    )
   }
 }
