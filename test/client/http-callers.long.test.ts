@@ -41,7 +41,7 @@ t.teardown(() => kafka.close())
 
 const record = { topic: 't', partition: 0, offset: 0, key: { data: 'k' }, value: { data: { id: 1 } } }
 const write = async (sink, config) =>
-  (await openSink(sink, config, { reject: (_, error) => Promise.reject(error) })).write([record], [])
+  (await openSink(sink, config, { reject: (_, error: Error) => Promise.reject(error) })).write([record], [])
 const register = (transport) => new RegistryClient(transport).register('s', { schema: '"int"' })
 const timeoutMs = 60_000.5
 

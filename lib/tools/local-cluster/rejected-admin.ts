@@ -22,7 +22,7 @@ export async function requireAdminAccess({ dir, nodes, secure }: ClusterState, t
     nodes.map((node) => queryNodes([node], timeoutMs, (cluster) => cluster.metadata([]))),
   ).then(
     () => [],
-    (all: AggregateError): unknown[] => all.errors,
+    (all: AggregateError) => all.errors as unknown[],
   )
   if (errors.some((error) => error instanceof ResponseError && error.error === 'SASL_AUTHENTICATION_FAILED'))
     throw new Failure(exit.denied, `the cluster rejects the password of "admin" in ${path}.`, { advice })

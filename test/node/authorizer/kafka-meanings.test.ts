@@ -117,7 +117,9 @@ t.test('a JAAS password also works as 0.7.0 read it, unless its user is commente
   const check = listedPasswords(plainUsers(new Map([['listener.name.x.plain.sasl.jaas.config', jaas]]), 'X'))
   const attempts = ['pw', "'pw'", '"pw"', 'p w', "'p", 'p/*x*/w', '']
   t.strictSame(
-    Object.fromEntries(['a', 'b', 'c', 'd', 'e'].map((user) => [user, attempts.filter((text) => check(user, text))])),
+    Object.fromEntries(
+      ['a', 'b', 'c', 'd', 'e'].map((user) => [user, attempts.filter((text) => check(user, text) === true)]),
+    ),
     { a: ['pw', "'pw'"], b: ['pw'], c: ['p w'], d: ['p/*x*/w'], e: [] },
   )
 })

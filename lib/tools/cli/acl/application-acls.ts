@@ -123,7 +123,7 @@ const requiredRules = {
         rules('transactionalId', `connect-cluster-${connector}-*`, 'write'),
       ),
       ...['configs', 'offsets', 'status'].flatMap((topic) =>
-        rules('topic', `connect-${topic}`, 'create', 'read', 'write'),
+        rules('topic', `connect-${topic}`, 'create', 'read', 'write', 'describeConfigs'),
       ),
       ...listed('topics').flatMap(reads),
       ...[...routed.filter((topic) => topic !== '*'), ...listed('errors.deadletterqueue.topic.name')].flatMap(writes),
@@ -132,7 +132,7 @@ const requiredRules = {
 
   async 'mirror-source'(group: string, on: readonly string[]): Promise<readonly Rule[]> {
     return [
-      ...rules('cluster', clusterName, 'describe'),
+      ...rules('cluster', clusterName, 'describe', 'describeConfigs'),
       ...rules('group', '*', 'describe'),
       ...scoped('own', rules('group', group, 'read')),
       ...(on.length === 0 ? ['*'] : on).flatMap((topic) => rules('topic', topic, 'read', 'describeConfigs')),
@@ -150,7 +150,7 @@ const requiredRules = {
 
 async function mirrorTargetRules(group: string, on: readonly string[]): Promise<readonly Rule[]> {
   return [
-    ...rules('cluster', clusterName, 'describe'),
+    ...rules('cluster', clusterName, 'describe', 'describeConfigs'),
     ...rules('group', '*', 'read'),
     ...scoped('own', rules('transactionalId', `${group}-*`, 'write')),
     ...(on.length === 0 ? ['*'] : on).flatMap((topic) =>

@@ -63,7 +63,7 @@ t.test('a stream program runs, trims its repartition topic, and is reset', { buf
   const running = await start(t, `stream run revenue.sql ${as}`)
   const records = async (topic: string) => (await run(`consume ${topic} --from beginning --exit-at-end`)).stdout
   await until('the result', async () => (await records('revenue')).includes('"total":3'))
-  await output(`stream status revenue.sql ${as}`)
+  await output(`stream status revenue ${as}`)
   await until(
     'the cleanup',
     async () => !(await records(repartition)).includes('3') && /DeleteRecords/.test(read('.samsa/node-1.log')),
