@@ -4,6 +4,7 @@ import { connect as connectTls, createSecureContext } from 'node:tls'
 import { serverNameOptions } from '../common/address.ts'
 import { socketErrorMessage } from '../common/errors.ts'
 import type { Millis } from '../common/ids.ts'
+import { systemClock } from '../common/system-deps.ts'
 import type { TlsOptions } from './api/client-options.ts'
 import type { Channel, ChannelListener, Connect } from './deps.ts'
 
@@ -51,7 +52,7 @@ export function connectorWithTls(tls: TlsOptions): Connect {
 /** Node.js servers send no alert when they reject a certificate, so the client must infer the reason. */
 function rejectionHint(validTo: string | undefined): string {
   if (validTo === undefined) return 'it may require a client certificate'
-  return Date.parse(validTo) < Date.now()
+  return Date.parse(validTo) < systemClock.now()
     ? `the client certificate expired on ${validTo}`
     : 'it may have rejected the client certificate, in which case its log has the reason'
 }

@@ -45,5 +45,6 @@ export function socketPair(): readonly [Socket, Socket] {
   const [one, other] = [new MemorySocket(), new MemorySocket()]
   one.other = other
   other.other = one
+  // The code that uses a socket's handle already falls back to its stream if there is none.
   return [one, other] as unknown as [Socket, Socket]
 }

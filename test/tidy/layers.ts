@@ -68,7 +68,6 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/controller',
     'lib/node/metadata',
     'lib/node/registry',
-    'lib/node/rpc/delegation.ts',
     'lib/platform/sendfile.ts',
     'storage/types.ts',
     'lib/node/coordinator/transactions/requests.ts',
@@ -238,7 +237,6 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/server',
     'lib/client',
     'lib/web/http/listener.ts', // a node hosts the HTTP server, which reaches the cluster as a client
-    'lib/web/http/failure.ts',
     'lib/web/http/server.ts',
     'lib/web/http/types.ts',
     'raft',

@@ -6,34 +6,13 @@
  */
 import type { Socket } from 'node:net'
 import type { Address } from '../../common/address.ts'
-import { bool, message, optional, text, type ValueOf } from '../../common/message.ts'
+import { type Delegation, delegation } from '../../common/delegation.ts'
 import type { Connector } from './connector.ts'
 import { messageCodec } from './message-codec.ts'
 import { emptyPayload, encodeFrame, frameKinds, helloMagic, type PeerFrame } from './peer-frames.ts'
 import { readyEvent } from './transport.ts'
 
-const delegation = message({
-  clusterId: [1, text],
-  /** The client listener whose limits and advertised addresses apply. */
-  listener: [2, text],
-  principal: [3, text],
-  host: [4, text],
-  /** The SASL mechanism whose credentials the sender has verified. */
-  mechanism: [5, optional(text)],
-  hasCertificate: [6, bool],
-  /** True if the HTTP listener has its own authentication settings, which replace those of the client listener. */
-  hasOwnRules: [7, bool],
-  /** Set for a user whose password the cluster stores. The receiver must have the same credentials for that user. */
-  credentialVersion: [8, optional(text)],
-})
-
-/** A client, as the node that has authenticated it describes it. */
-export type Delegation = ValueOf<typeof delegation>
-
 export const delegationCodec = messageCodec(delegation)
-
-/** The broker's reply. The length prefix of an introduction starts with 0 instead. */
-export const delegationAccepted = Buffer.of(1)
 
 /** Returns the encoded delegation in the first frame of a connection, if there is one. */
 export function delegationIn({ kind, payload }: PeerFrame): Uint8Array | undefined {

@@ -1,6 +1,6 @@
 /** Dependencies and limits of peer connections. */
 import type { Socket } from 'node:net'
-import type { Delegation } from './delegation.ts'
+import type { Delegation } from '../../common/delegation.ts'
 import type { Millis, NodeId, Uuid } from '../../common/ids.ts'
 import type { Clock, Logger, Random } from '../../common/deps.ts'
 import type { HistoryCheck } from './peer-history.ts'

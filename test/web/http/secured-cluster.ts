@@ -22,7 +22,7 @@ export const byPassword = (user: string, password = user) => ({
   headers: { authorization: basicAuthorization(user, password) },
 })
 
-/** Starts the cluster. Besides configs, `settings` has the `protocols` of the client listeners, and an HTTP `scheme`. */
+/** Starts the cluster. Besides configs, `settings` has the `protocols` of the listeners, and an HTTP `scheme`. */
 export async function securedCluster(t: Test, settings) {
   const lines = []
   const logger = await createLogger({

@@ -20,7 +20,7 @@ import { UnauthenticatedConnections } from '../../server/network/unauthenticated
 import type { Throttling } from '../../server/throttling/throttling.ts'
 import { bindHost, bindProblem, clientListeners, endpointFor } from './addresses.ts'
 import { type ListenerSecurityDeps, loginOptions, tlsOptions } from '../security/listener-security.ts'
-import type { Delegation } from '../../rpc/delegation.ts'
+import type { Delegation } from '../../../common/delegation.ts'
 import { emptySecurity, type SecurityImage } from '../../metadata/security-image.ts'
 import type { NodeBudget } from '../budget.ts'
 
@@ -52,15 +52,8 @@ export async function bindListeners(
     config['samsa.login.timeout.ms'],
     { clock, logger },
   )
-  const deps = {
-    memory: pools.requests,
-    responseMemory: pools.responses,
-    quotas,
-    unauthenticated,
-    turns,
-    clock,
-    logger,
-  }
+  const memories = { memory: pools.requests, responseMemory: pools.responses }
+  const deps = { ...memories, quotas, unauthenticated, turns, clock, logger }
   const addresses = listenersOf(config)
   const listeners: { readonly listener: Listener; readonly name: string }[] = []
   const endpoints: Endpoint[] = []

@@ -1,7 +1,7 @@
 /** The listener for other nodes, and the connections to them. */
 import type { Socket } from 'node:net'
 import type { Address } from '../../../common/address.ts'
-import type { Delegation } from '../../rpc/delegation.ts'
+import type { Delegation } from '../../../common/delegation.ts'
 import type { Millis, Uuid } from '../../../common/ids.ts'
 import { type BrokerConfig, listenersOf } from '../../../config/resolve.ts'
 import type { Introduction } from '../../rpc/introduction.ts'

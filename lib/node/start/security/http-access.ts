@@ -1,8 +1,9 @@
 /**
  * Authentication and authorization for the HTTP listener of a node. If Kafka clients must authenticate, HTTP clients
- * must too. The node then reaches the brokers with the client's principal and address, so the same ACLs and quotas apply.
+ * must too. The node reaches the brokers with the client's principal and address, so the same ACLs and quotas apply.
  */
 import { checkServerIdentity } from 'node:tls'
+import { ClientError } from '../../../client/errors.ts'
 import { loginOf } from '../../../client/sasl.ts'
 import type { Connect } from '../../../client/deps.ts'
 import { connectorWithTls, connectTcp } from '../../../client/tcp.ts'
@@ -13,7 +14,6 @@ import { type HttpSecurity, httpSecurity } from '../../../config/http-security.t
 import { protocolOf } from '../../../config/listener-configs.ts'
 import type { BrokerConfig } from '../../../config/resolve.ts'
 import type { SocketBudget } from '../../../io/socket-budget.ts'
-import { HttpFailure } from '../../../web/http/failure.ts'
 import type { AuthenticatedUser, Credentials, LocalNode, LogIn } from '../../../web/http/types.ts'
 import type { Authorizer } from '../../authorizer/authorizer.ts'
 import { canonicalHost } from '../../authorizer/host.ts'
@@ -74,7 +74,7 @@ export class HttpAccess {
     const isStarting = this.#deps.view.parts.quorum === undefined
     const verified = hasSecret ? await this.#verifierOf(saslOf)(secret, remote) : undefined
     if (hasSecret && verified === undefined && isStarting)
-      throw new HttpFailure(503, 'BROKER_NOT_AVAILABLE', 'The node is starting, and does not know its users yet.')
+      throw new ClientError('connect', 'The node is starting, and does not know its users yet.')
     if (saslOf !== undefined && verified === undefined && (hasSecret || !allowsAnonymous)) return undefined
     const hasCertificate = certificate !== undefined && certificate !== anonymous
     // As on a client listener, a certificate identifies the user only where SASL does not.

@@ -94,8 +94,8 @@ const requiredRules = {
       return [
         ...scoped('own', streamRules(graph.name), internal),
         ...scoped('former', prefixRules(graph.name)),
-        ...inputs.flatMap(reads),
-        ...outputTopics(plan).flatMap(writes),
+        ...inputs.flatMap((topic) => rules('topic', topic, 'read', 'describeConfigs')),
+        ...outputTopics(plan).flatMap((topic) => [...writes(topic), ...rules('topic', topic, 'describeConfigs')]),
       ]
     })
   },

@@ -1,4 +1,6 @@
 /** Reports why a stream application, connector or mirror cannot start. */
+import { allowedClusterOperations } from '../../../client/admin/acls.ts'
+import { operationCodes } from '../../../common/acls.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import type { Millis } from '../../../common/ids.ts'
 import { exit, type Failure, failureOf } from '../../common/failure.ts'
@@ -20,6 +22,9 @@ export function startupFailure(error: unknown, program: string): Failure {
 
 /** Warns if the cluster cannot run transactions yet. This is not an error, because more brokers may still join. */
 export async function warnOfMissingTransactions(cluster: Cluster, timeoutMs: Millis): Promise<void> {
+  // Few applications may read the configs of brokers, and the audit log would record a denial at each start.
+  const allowed = await allowedClusterOperations(cluster, timeoutMs).catch(() => 0)
+  if ((allowed & (1 << operationCodes.describeConfigs)) === 0) return
   const missing = await missingTransactionLog(cluster, timeoutMs).catch(() => undefined)
   if (missing !== undefined) say(`samsa: ${missing}`)
 }

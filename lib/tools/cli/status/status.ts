@@ -95,7 +95,8 @@ function nodeProblems(view: ClusterView): readonly Problem[] {
 
 function warningsOf({ dir, nodes, lackingTopics, ignoringAcls, quarantine, stores }: ClusterView): readonly string[] {
   const days = Math.min(...nodes.map(({ certificateDays }) => certificateDays ?? Infinity))
-  const renewal = `Certificates expire in ${days} days. Run "samsa cert renew${dirFlag(dir)}".`
+  const expiry = days < 0 ? 'have expired, so running nodes look unresponsive' : `expire in ${days} days`
+  const renewal = `Certificates ${expiry}. Run "samsa cert renew${dirFlag(dir)}".`
   const ignored = `ACLs have no effect on ${nodeNames(ignoringAcls)}: set authorizer.class.name, and restart.`
   return [
     ...(lackingTopics ?? []).map((topic) => styled(describeLackingTopic(topic, dir), 'yellow')),

@@ -60,9 +60,9 @@ async function isPassword(lookUp: () => FoundCredential, password: string): Prom
   const { mechanism, salt, iterations, storedKey } = credential
   const [hash, length] = mechanism === 'SCRAM-SHA-256' ? (['sha256', 32] as const) : (['sha512', 64] as const)
   const salted = await derive(password, Buffer.from(salt, 'base64'), iterations, length, hash)
+  const matches = timingSafeEqual(scramKeys(mechanism, salted).storedKey, Buffer.from(storedKey, 'base64')) && exists
   // The user may have been deleted in the meantime.
-  if (lookUp().credential.storedKey !== storedKey) return false
-  return timingSafeEqual(scramKeys(mechanism, salted).storedKey, Buffer.from(storedKey, 'base64')) && exists
+  return matches && lookUp().credential.storedKey === storedKey
 }
 
 /** Checks passwords against a fixed map of users. */
