@@ -157,6 +157,10 @@ export class Connection {
     return this.#deps.clock.monotonic() - Math.max(this.#lastDataAt, this.#lastSentOnlyAt) < connectionsMaxIdleMs
   }
 
+  get isSamsa(): boolean {
+    return this.#isSamsa
+  }
+
   /** Number of requests that are waiting for a response. */
   get inFlight(): number {
     return this.#pending.length

@@ -35,6 +35,11 @@ export function subjectPath(subject: string): string {
   return `/subjects/${encodeURIComponent(subject)}`
 }
 
+/** Qualifies a subject with the context of `referrer`, unless it names a context itself. */
+export function inContextOf(referrer: string, subject: string): string {
+  return subject.startsWith(':.') ? subject : (/^:\.[^:]*:/.exec(referrer)?.[0] ?? '') + subject
+}
+
 /** Whether the registry responded that a subject, a version or a schema does not exist. */
 export function isNotFound(error: unknown): boolean {
   return error instanceof RegistryResponseError && error.code >= 40401 && error.code <= 40403
@@ -97,9 +102,33 @@ export class RegistryClient {
   }
 
   /** Returns a schema by its id or its GUID. `subject` selects the context of an id. */
-  byId(id: number | string, subject = ''): Promise<SchemaJson> {
+  async byId(id: number | string, subject = ''): Promise<SchemaJson> {
     const query = subject === '' ? '' : `?subject=${encodeURIComponent(subject)}`
-    return this.request('GET', typeof id === 'string' ? `/schemas/guids/${id}` : `/schemas/ids/${id}${query}`)
+    const path = typeof id === 'string' ? `/schemas/guids/${id}` : `/schemas/ids/${id}${query}`
+    const json = await this.request<SchemaJson & { readonly subject?: string }>('GET', path)
+    if (!json.references?.length) return json
+    // The id may have been found in another context than that of `subject`, and its references belong to that context.
+    const owner = json.subject ?? (await this.usesOf(id, subject).catch(ignoreMissingRoute))?.[0]?.subject ?? subject
+    const references = json.references.map((one) => ({ ...one, subject: inContextOf(owner, one.subject) }))
+    return { ...json, references }
+  }
+
+  /** Returns the versions that have a schema, including soft-deleted ones. `subject` selects the context of an id. */
+  async usesOf(id: number | string, subject: string): Promise<readonly Pick<VersionJson, 'subject' | 'version'>[]> {
+    if (typeof id === 'number')
+      return this.list(
+        `/schemas/ids/${id}/versions?deleted=true${subject && `&subject=${encodeURIComponent(subject)}`}`,
+      )
+    const ids = await this.request<{ context: string; id: number }[]>('GET', `/schemas/guids/${id}/ids`)
+    const all = await Promise.all(ids.map((one) => this.usesOf(one.id, one.context === '.' ? '' : `:${one.context}:`)))
+    // A GUID covers the names of references, but not their contents, which can differ between contexts.
+    const isNamesake = (use: { readonly subject: string }): boolean => use.subject === inContextOf(use.subject, subject)
+    return (
+      all.find((uses) => uses.some((use) => use.subject === subject)) ??
+      all.find((uses) => uses.some(isNamesake)) ??
+      all[0] ??
+      []
+    )
   }
 
   /** Returns the version of a subject that has this schema, if there is one. */
@@ -152,6 +181,11 @@ export class RegistryClient {
   }
 }
 
+/** A registry without contexts may lack or forbid the routes that reveal them. */
+function ignoreMissingRoute(error: unknown): undefined {
+  if (!(error instanceof RegistryResponseError && [400, 403, 404, 405, 501].includes(error.status))) throw error
+}
+
 /** Parses a schema with its references. Rejects with SchemaError. */
 export async function parseSource(source: SchemaSource): Promise<Schema> {
   const Format = await loadFormat(source.type)
@@ -166,7 +200,7 @@ function textOf({ schema, schemaType = 'AVRO', references }: SchemaJson, subject
 
 /** Returns the subject and the path of a referenced version. An unqualified subject is in its referrer's context. */
 function locate({ subject, version }: SchemaReference, referrer: Located): [subject: string, path: string] {
-  const target = subject.startsWith(':.') ? subject : (/^:\.[^:]*:/.exec(referrer.subject)?.[0] ?? '') + subject
+  const target = inContextOf(referrer.subject, subject)
   return [target, `${subjectPath(target)}/versions/${version}?deleted=true`]
 }
 

@@ -16,6 +16,8 @@ const listOf =
 const version = has(['schema', 'string'], ['id', 'number'], ['version', 'number'])
 
 const shapes: readonly (readonly [RegExp, Shape])[] = [
+  [/^GET \/subjects$/, listOf((json) => typeof json === 'string')],
+  [/^GET \/schemas\/guids\/[^/]+\/ids$/, listOf(has(['context', 'string'], ['id', 'number']))],
   [/^GET \/schemas$/, listOf(has(['subject', 'string'], ['id', 'number'], ['version', 'number']))],
   [/^GET \/schemas\/(gu)?ids\/[^/]+$/, has(['schema', 'string'])],
   [/^GET \/schemas\/ids\/\d+\/versions$/, listOf(has(['subject', 'string'], ['version', 'number']))],

@@ -52,7 +52,7 @@ export class SchemaDecoder {
   readonly #lookups: SchemaLookups<Schema>
   #loading: Promise<void> = Promise.resolve()
 
-  constructor(registry: RegistryClient, clock: Pick<Clock, 'monotonic'>, onDenied?: OnDenied) {
+  constructor(registry: RegistryClient, clock: Clock, onDenied?: OnDenied) {
     this.#lookups = new SchemaLookups(registry, clock, parseSource, onDenied)
   }
 

@@ -1,12 +1,14 @@
 /**
  * Looks up the schemas that records refer to, and caches both the schemas and the reasons why they cannot be loaded.
  */
+import { createHash } from 'node:crypto'
 import type { Clock } from '../../common/deps.ts'
 import { messageOf } from '../../common/errors.ts'
 import type { Millis } from '../../common/ids.ts'
 import { BoundedCache } from '../../schema/bounded-cache.ts'
 import { SchemaError } from '../../schema/errors.ts'
-import type { SchemaSource } from '../../schema/references.ts'
+import { mapSource, type SchemaSource } from '../../schema/references.ts'
+import { withTimeLimit } from '../time-limit.ts'
 import { RegistryResponseError } from './errors.ts'
 import { isNotFound, type RegistryClient } from './registry-client.ts'
 import { framedPart, partSchemaId, type RecordBytes, type RecordPart, type SchemaId } from './wire-format.ts'
@@ -16,6 +18,10 @@ const maxCachedBytes = 4_000_000
 const entryOverheadBytes = 200
 /** An unknown id is looked up again after this time, because its schema may have been imported since. */
 const problemLifetimeMs: Millis = 10_000
+/** A schema is confirmed after this time, because a registry that was deleted and recreated assigns its ids again. */
+const schemaLifetimeMs: Millis = 10_000
+/** Readers continue with the cached schema if the registry does not respond in this time. */
+const confirmationMs: Millis = 500
 
 /**
  * One in 256 random keys, such as UUIDs, starts with a zero byte and looks like a reference to a schema with a very
@@ -35,21 +41,28 @@ export function failedLookup(id: SchemaId, reason: string): { readonly problem: 
 /** Whether a missing permission for a schema is reported as a problem of its records, or rejects the lookup. */
 export type OnDenied = 'report' | 'reject'
 
+interface Entry<Loaded> {
+  readonly lookup: Lookup<Loaded>
+  /** A hash of the schema and its references. It is undefined for a problem, and for a replaced schema. */
+  digest: string | undefined
+  until: Millis
+}
+
 /** A cache of schemas by id and subject. The subject selects the context of an id. */
 export class SchemaLookups<Loaded> {
   readonly #registry: RegistryClient
-  readonly #clock: Pick<Clock, 'monotonic'>
+  readonly #clock: Clock
   readonly #prepare: (source: SchemaSource) => Loaded | Promise<Loaded>
-  readonly #cache = new BoundedCache<string, { readonly lookup: Lookup<Loaded>; readonly until: Millis }>(
-    maxCachedBytes,
-  )
+  readonly #cache = new BoundedCache<string, Entry<Loaded>>(maxCachedBytes)
   readonly #onDenied: OnDenied
   #implausibleLookups = 0
+  /** After a confirmation has timed out, no other one delays the readers until this time. */
+  #unconfirmedUntil: Millis = -Infinity
 
   /** `prepare` converts a schema to the form that is cached, and may throw SchemaError. */
   constructor(
     registry: RegistryClient,
-    clock: Pick<Clock, 'monotonic'>,
+    clock: Clock,
     prepare: (source: SchemaSource) => Loaded | Promise<Loaded>,
     onDenied: OnDenied = 'report',
   ) {
@@ -84,18 +97,22 @@ export class SchemaLookups<Loaded> {
   async get(id: SchemaId, subject: string): Promise<Lookup<Loaded>> {
     const cached = this.cached(id, subject)
     if (cached !== undefined) return cached
+    const expired = this.#cache.get(`${id} ${subject}`)
+    if (expired?.digest !== undefined && (await this.#confirm(id, subject, expired))) return expired.lookup
     const isImplausible = typeof id === 'number' && id > highestPlausibleId
     if (isImplausible && this.#implausibleLookups >= maxImplausibleLookups)
       return { problem: `Schema ${id} was not looked up, because the data seems to have no schema.` }
     let lookup: Lookup<Loaded>
     let size = entryOverheadBytes
     let isKnown = false
+    let digest: string | undefined
     try {
       const json = await this.#registry.byId(id, subject)
       isKnown = true
       const source = await this.#registry.resolve(json, subject)
       size += json.schema.length
       lookup = { schema: await this.#prepare(source) }
+      digest = digestOf(source)
     } catch (error) {
       if (!isAboutSchema(error, this.#onDenied)) throw error
       const isUnknown = isNotFound(error) && !isKnown
@@ -104,10 +121,35 @@ export class SchemaLookups<Loaded> {
         ? { problem: `Schema ${id} is not in the schema registry.` }
         : failedLookup(id, messageOf(error))
     }
-    const until = lookup.schema === undefined ? this.#clock.monotonic() + problemLifetimeMs : Infinity
-    this.#cache.set(`${id} ${subject}`, { lookup, until }, size)
+    const until = this.#clock.monotonic() + (lookup.schema === undefined ? problemLifetimeMs : schemaLifetimeMs)
+    this.#cache.set(`${id} ${subject}`, { lookup, digest, until }, size)
     return lookup
   }
+
+  /** Resolves with false if the id now names another schema. A deleted schema still describes its old records. */
+  async #confirm(id: SchemaId, subject: string, entry: Entry<Loaded>): Promise<boolean> {
+    const now = this.#clock.monotonic()
+    const checked = this.#registry
+      .byId(id, subject)
+      .then((json) => this.#registry.resolve(json, subject))
+      .then(
+        (source) => {
+          if (digestOf(source) !== entry.digest) Object.assign(entry, { digest: undefined, until: -Infinity })
+        },
+        () => undefined,
+      )
+    if (now >= this.#unconfirmedUntil)
+      await withTimeLimit(this.#clock, confirmationMs, '', checked).catch(
+        () => (this.#unconfirmedUntil = now + schemaLifetimeMs),
+      )
+    if (entry.digest === undefined) return false
+    entry.until = now + schemaLifetimeMs
+    return true
+  }
+}
+
+function digestOf(source: SchemaSource): string {
+  return mapSource<string>(source, (...parts) => createHash('sha256').update(JSON.stringify(parts)).digest('base64'))
 }
 
 /** Returns the distinct schema ids of the records' keys or values, depending on `part`. */

@@ -1,7 +1,7 @@
 /** Reads schema files, for `samsa schema`, `samsa produce` and topics files. */
 import { extname } from 'node:path'
-import { type RegistryClient, type SchemaJson, unlessNotFound } from '../../client/schemas/registry-client.ts'
-import type { SchemaReference, SchemaType } from '../../schema/types.ts'
+import type { SchemaJson } from '../../client/schemas/registry-client.ts'
+import type { SchemaType } from '../../schema/types.ts'
 import { inputName, readText } from './input.ts'
 import { usageFailure } from './failure.ts'
 
@@ -23,27 +23,4 @@ function typeOf(extension: string, text: string): SchemaType | undefined {
   // Avro schemas are often stored in .json files too.
   if (!text.includes('"$schema"') && /"type"\s*:\s*"(?:record|enum|fixed)"|^\s*["[]/.test(text)) return 'AVRO'
   return extension === '.json' || /"(?:\$schema|properties)"/.test(text) ? 'JSON' : undefined
-}
-
-/**
- * Adds references to a schema. A Protobuf import without one refers to the latest version of the subject that is named
- * like the imported file, which is where Confluent's serializers register imports.
- */
-export async function withReferences(
-  registry: RegistryClient,
-  json: SchemaJson,
-  given: readonly SchemaReference[] = [],
-): Promise<SchemaJson> {
-  const imports =
-    json.schemaType === 'PROTOBUF'
-      ? json.schema.matchAll(/\bimport\s+(?:public\s+|weak\s+)?["']([^"'\n]+)["']\s*;/g)
-      : []
-  const references = [...given]
-  for (const [, name = ''] of imports) {
-    if (/^(?:google\/protobuf|confluent)\//.test(name) || references.some((reference) => reference.name === name))
-      continue
-    const latest = await unlessNotFound(registry.version(name))
-    if (latest !== undefined) references.push({ name, subject: name, version: latest.version })
-  }
-  return references.length === 0 ? json : { ...json, references }
 }

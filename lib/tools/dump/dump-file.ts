@@ -7,6 +7,7 @@ import { crc32c } from '../../common/crc32c.ts'
 import type { NamedPartition } from '../../client/topic-partition.ts'
 import { ByteOutput } from '../common/byte-output.ts'
 import { exit, Failure, usageFailure } from '../common/failure.ts'
+import type { CarriedSchema } from '../common/schema-copies/carried-schemas.ts'
 import type { topicsFile } from '../topics-file/write.ts'
 
 /** The encoding of the records in a dump. */
@@ -26,6 +27,8 @@ export interface DumpHeader {
   /** The essential configs that each topic inherited from its cluster. Versions up to 0.5.0 did not store them. */
   readonly inherited?: Readonly<Record<string, Readonly<Record<string, string>>>>
   readonly groups: Readonly<Record<string, readonly DumpedOffset[]>>
+  /** The schemas that the records refer to. Versions up to 0.7.0 did not store them. */
+  readonly schemas?: readonly CarriedSchema[] | undefined
 }
 
 /** The last line of a dump. The checksum is the CRC-32C of everything before it. */

@@ -17,6 +17,7 @@ import { baseOffset } from '../../common/record-batch.ts'
 import { delay } from '../../io/delay.ts'
 import { loadCodecs } from '../../protocol/records/codecs.ts'
 import { type Failure, failureOf } from '../common/failure.ts'
+import type { SchemaTransfer } from '../common/schema-copies/schema-transfer.ts'
 import { divergence, ExactCopy } from './exact-copy.ts'
 import { GroupTranslator, type Translation } from './group-translator.ts'
 import { clearInvalidTimestamps, firstInvalidTimestamp } from './invalid-timestamps.ts'
@@ -37,6 +38,7 @@ export interface MirrorOptions extends RenumberingOptions {
   readonly measureMs?: Millis
   /** If set, invalid timestamps are cleared, and this function reports the first one in each partition. */
   readonly onClearedTimestamp?: ((message: string) => void) | undefined
+  readonly schemas?: SchemaTransfer | undefined
   readonly onRetry: (error: Error) => void
 }
 
@@ -195,6 +197,10 @@ export class Mirror {
       const batches = await this.#consumer.nextBatches()
       if (batches?.[0] === undefined) return
       const task = this.#tasks.get(partitionKey(batches[0]))
+      const { topic } = batches[0]
+      await this.#options.schemas?.examineBatches(batches).catch((error: unknown) => {
+        throw failureIn(topic, error)
+      })
       try {
         task?.mirror.add(this.#withValidTimestamps(task, batches))
       } catch (error) {

@@ -48,6 +48,8 @@ export interface SchemaStep {
   readonly subject: string
   readonly file: string
   readonly schema: SchemaJson
+  /** Set for an imported file, whose subject other topics may share. */
+  readonly isImport?: true
   /** Harmful changes that the compatibility level allows. */
   readonly warnings: readonly string[]
 }
@@ -65,6 +67,8 @@ export interface Plan {
   readonly rejections: readonly Rejection[]
   /** Compacted topics that gain partitions, which changes the partition that a key maps to. */
   readonly movedKeys: readonly string[]
+  /** The warnings about schema files that equal an older version of their subject. */
+  readonly outdatedSchemas?: readonly string[]
 }
 
 /** Options of `planTopics`. */

@@ -1,6 +1,6 @@
 /** Reads topics files. */
 import { dirname, isAbsolute, join } from 'node:path'
-import type { SchemaJson } from '../../client/schemas/registry-client.ts'
+import type { SchemaFile } from '../common/schema-imports.ts'
 import { Failure, usageFailure } from '../common/failure.ts'
 import { inputName, readText } from '../common/input.ts'
 import { plural } from '../../common/quantities.ts'
@@ -13,24 +13,25 @@ export interface DeclaredTopic extends TopicSpec {
 }
 
 /** A schema that a topics file names. */
-export interface DeclaredSchema {
+export interface DeclaredSchema extends SchemaFile {
   readonly subject: string
-  readonly file: string
-  readonly json: SchemaJson
 }
 
 /** Reads the schemas of a topic. Their paths are relative to `folder`. Throws Failure. */
 export async function withSchemas(topic: DeclaredTopic, folder: string): Promise<DeclaredTopic> {
   if (topic.schemaFiles === undefined || topic.isAbsent) return topic
   const { readSchemaFile } = await import('../common/schema-files.ts')
+  const { withImports } = await import('../common/schema-imports.ts')
   const schemas: DeclaredSchema[] = []
   for (const [part, path] of Object.entries(topic.schemaFiles)) {
     if (path === undefined) continue
     const file = isAbsolute(path) ? path : join(folder, path)
-    const json = await readSchemaFile(file).catch((error: unknown) => {
-      throw error instanceof Failure ? error.with({ message: `${topic.where}: ${error.message}` }) : error
-    })
-    schemas.push({ subject: `${topic.name}-${part}`, file, json })
+    const read = await readSchemaFile(file)
+      .then((json) => withImports(file, json))
+      .catch((error: unknown) => {
+        throw error instanceof Failure ? error.with({ message: `${topic.where}: ${error.message}` }) : error
+      })
+    schemas.push({ subject: `${topic.name}-${part}`, ...read })
   }
   return { ...topic, schemas }
 }

@@ -4,7 +4,7 @@ import { RegistryResponseError } from '../../client/schemas/errors.ts'
 import { openRegistry } from '../../client/schemas/open-registry.ts'
 import type { RegistryClient } from '../../client/schemas/registry-client.ts'
 import { failureOf } from '../common/failure.ts'
-import { withReferences } from '../common/schema-files.ts'
+import { findingsOf, planSchema, type SchemaPlan, withVersions } from '../common/schema-plan.ts'
 import type { FailedStep } from './execution.ts'
 import type { Plan, Rejection, SchemaStep } from './plan.ts'
 import type { DeclaredSchema, DeclaredTopic } from './read-files.ts'
@@ -19,26 +19,54 @@ export async function withSchemaSteps(
   const registry = openRegistry(cluster, undefined, timeoutMs)
   const steps: SchemaStep[] = []
   const rejections = [...plan.rejections]
+  const outdated = new Set<string>()
   for (const { name: topic, schemas = [] } of declared)
-    for (const schema of schemas) {
-      const planned = await planSchema(registry, topic, schema)
-      if (planned !== undefined && 'kind' in planned) steps.push(planned)
-      else if (planned !== undefined) rejections.push(planned)
+    for (const declaredSchema of schemas) {
+      const planned = await planDeclared(registry, topic, declaredSchema)
+      if (!('root' in planned)) {
+        rejections.push(planned)
+        continue
+      }
+      for (const one of [...planned.imports, planned.root]) {
+        const { subject, file, schema, warnings, existing } = one
+        const rival = steps.find((step) => step.subject === subject && step.schema.schema !== schema.schema)
+        if (existing !== undefined) for (const warning of warnings) outdated.add(`${file}: ${warning}`)
+        else if (rival === undefined)
+          steps.push({
+            kind: 'schema',
+            topic,
+            subject,
+            file,
+            schema,
+            warnings,
+            ...(one !== planned.root && { isImport: true }),
+          })
+        else
+          rejections.push({
+            topic,
+            message: `imports ${file}, which differs from ${rival.file}.`,
+            advice: `Both belong to subject "${subject}". Use one file, or import them by different paths.`,
+          })
+      }
     }
   const rejected = new Set(rejections.map(({ topic }) => topic))
-  return { ...plan, steps: [...plan.steps, ...steps].filter(({ topic }) => !rejected.has(topic)), rejections }
+  const subjects = new Set<string>()
+  const accepted = [...plan.steps, ...steps]
+    .filter(({ topic }) => !rejected.has(topic))
+    .filter((step) => step.kind !== 'schema' || (!subjects.has(step.subject) && subjects.add(step.subject)))
+  return { ...plan, steps: accepted, rejections, ...(outdated.size > 0 && { outdatedSchemas: [...outdated] }) }
 }
 
-async function planSchema(
+async function planDeclared(
   registry: RegistryClient,
   topic: string,
-  { subject, file, json }: DeclaredSchema,
-): Promise<SchemaStep | Rejection | undefined> {
+  declared: DeclaredSchema,
+): Promise<SchemaPlan | Rejection> {
+  const { subject, file } = declared
   try {
-    const schema = await withReferences(registry, json)
-    if ((await registry.lookUp(subject, schema)) !== undefined) return undefined
-    const { isCompatible, errors, warnings } = await registry.check(subject, schema)
-    if (isCompatible) return { kind: 'schema', topic, subject, file, schema, warnings }
+    const plan = await planSchema(registry, subject, declared)
+    const { isCompatible, errors } = findingsOf(plan)
+    if (isCompatible) return plan
     return {
       topic,
       message: `has the schema ${file}, which is not compatible with subject "${subject}".`,
@@ -58,9 +86,17 @@ export async function registerSchemas(
 ): Promise<FailedStep[]> {
   const registry = openRegistry(cluster, undefined, timeoutMs)
   const failed: FailedStep[] = []
-  for (const { topic, subject, schema } of steps)
-    await registry
-      .register(subject, schema)
-      .catch((error: unknown) => failed.push({ topic, failure: failureOf(error) }))
+  const registered = new Set<string>()
+  for (const step of steps) {
+    const { topic, subject, schema } = step
+    // If the step of an import has failed, the next plan decides about the files that need it.
+    if (schema.references?.some((one) => one.version === -1 && !registered.has(one.subject)) === true) continue
+    try {
+      await registry.register(subject, await withVersions(registry, step))
+      registered.add(subject)
+    } catch (error) {
+      failed.push({ topic, failure: failureOf(error) })
+    }
+  }
   return failed
 }

@@ -10,6 +10,7 @@ import type { RestoredTopic, RestoreJob } from './job.ts'
 import { countExpired } from './retention.ts'
 import { planSettings, type SettingsPlan } from './settings-plan.ts'
 import { type PlannedTopic, planTopics } from './topics.ts'
+import { compareSchemas } from './schemas.ts'
 
 /** The changes of a restore. */
 export interface RestorePlan {
@@ -41,6 +42,7 @@ export async function planRestore(job: RestoreJob): Promise<RestorePlan> {
     job.warn(
       `retention will delete up to ${plural(records, 'old record')} of "${name}". To keep them, restore with --config retention.ms=-1 --config retention.bytes=-1.`,
     )
+  await compareSchemas(job)
   const hasSchemas = job.topics.some(({ name }) => name === schemasTopic)
   return {
     topics,

@@ -6,6 +6,7 @@ import type { Cluster } from '../../../client/cluster.ts'
 import { decodedBatch, type FetchedBatch } from '../../../client/consumer/fetched-batches.ts'
 import { type Range, rangesFrom, readBatches, type Start, wholeRanges } from '../../../client/consumer/ranges.ts'
 import type { RecordChange } from '../../../client/producer/copy-records.ts'
+import { mayHaveSchemas } from '../../../client/schemas/registry-presence.ts'
 import { connectTcp } from '../../../client/tcp.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import { failureOf, noSuchTopic, usageFailure } from '../../common/failure.ts'
@@ -80,9 +81,10 @@ async function* dumpChunks(
   const groups = await groupsOf(cluster, new Set(states.keys()), timeoutMs)
   const inherited = Object.fromEntries(Array.from(states, ([name, state]) => [name, inheritedBy(state)]))
   const { topics } = topicsFile(states.values())
-  writer.line({ dump: { version: 1, format, time: new Date().toISOString() }, topics, inherited, groups })
   const partitions = Array.from(states.values(), ({ name, replicas }) => [name, replicas.length] as const)
   const ranges = await Promise.all(partitions.map(([topic, size]) => rangesOf(cluster, topic, size, span, timeoutMs)))
+  const schemas = await schemasOf(cluster, ranges.flat(), timeoutMs)
+  writer.line({ dump: { version: 1, format, time: new Date().toISOString() }, topics, inherited, groups, schemas })
   const progress = new Progress()
   const startedAt = performance.now()
   try {
@@ -98,6 +100,22 @@ async function* dumpChunks(
     progress.clear()
   }
   yield writer.end(tally.records)
+}
+
+/** A dump without its schemas is better than none, so a failure is only a warning. */
+async function schemasOf(
+  cluster: Cluster,
+  ranges: readonly Range[],
+  timeoutMs: number,
+): Promise<DumpHeader['schemas']> {
+  try {
+    if (!(await cluster.retry(timeoutMs, () => mayHaveSchemas(cluster)))) return undefined
+    const schemas = await (await import('./schemas.ts')).dumpedSchemas(cluster, ranges, timeoutMs)
+    return schemas.length === 0 ? undefined : schemas
+  } catch (error) {
+    say(`samsa: warning: the dump includes no schemas: ${failureOf(error).message}`)
+    return undefined
+  }
 }
 
 /** Returns the stable offsets of all groups. Only a transaction with offsets in these topics can delay it. */

@@ -44,6 +44,7 @@ export const declareRun = (mirror: CliCommand) =>
       'keep the offsets of records; the target must be Samsa, and rejects producers until the cutover',
     )
     .option('--replicas <count>', 'replication factor in the target', integer(1, 32_767))
+    .option('--copy-schemas', "register the records' schemas in the target, and replace their ids with the target's")
     .option('--map <file>', recordMapHelp)
     .option('--append', 'allow other records in the target topics, and copy no group offsets')
     .option('-e, --exit-at-end', 'exit after copying the records that existed when the command started')

@@ -24,6 +24,8 @@ import type { MirrorFlags } from './flags.ts'
 import { ParkedTopics } from './parked-topics.ts'
 import { ProgressReport } from './progress-report.ts'
 import { layoutOf, checkNames, type SelectedTopic, selectTopics } from './selection.ts'
+import type { SchemaTransfer } from '../../common/schema-copies/schema-transfer.ts'
+import { requireRegistries, schemaTransfer } from './schemas.ts'
 import { TargetSetup } from './target-setup.ts'
 
 /** The shortest pause between two checks for new topics, partitions, configs and cutovers. */
@@ -40,6 +42,11 @@ type Writing = Pick<MirrorOptions, 'change' | 'isTransactional'>
 export async function mirror(flags: MirrorFlags): Promise<number> {
   if (flags.keepOffsets === true && (flags.map ?? flags.append) !== undefined)
     throw usageFailure('--keep-offsets cannot be used with --map or --append.', 'Both change the offsets of records.')
+  if (flags.keepOffsets === true && flags.copySchemas === true)
+    throw usageFailure(
+      '--keep-offsets cannot be used with --copy-schemas.',
+      'A cutover needs records with equal bytes.',
+    )
   if (flags.append === true && flags.groups !== undefined)
     throw usageFailure('--append cannot be used with --groups.', 'A moved group would skip the other records.')
   return withRoute(flags, flags.dryRun === true ? 'reads' : 'changes', (route, timeoutMs) =>
@@ -54,6 +61,7 @@ class MirrorCommand {
   readonly #setup: TargetSetup
   readonly #report: ProgressReport
   readonly #parked: ParkedTopics
+  readonly #schemas: SchemaTransfer
   /** The messages of the parked topics that have been printed. */
   #announced: ReadonlySet<string> = new Set()
   readonly #problems: string[] = []
@@ -70,12 +78,14 @@ class MirrorCommand {
     this.#timeoutMs = timeoutMs
     this.#setup = new TargetSetup(route, flags, timeoutMs)
     this.#report = new ProgressReport(flags)
+    this.#schemas = schemaTransfer(route, flags, timeoutMs, (text) => this.#report.say(text))
     this.#parked = new ParkedTopics(route, timeoutMs)
   }
 
   async run(): Promise<number> {
     const { json, exitAtEnd, dryRun, map } = this.#flags
-    const change = await loadRecordMap(map)
+    const change = this.#schemas.before(await loadRecordMap(map))
+    if (this.#flags.copySchemas === true) await requireRegistries(this.#route, this.#timeoutMs)
     await checkNames(this.#route, this.#flags, this.#timeoutMs)
     const plan = await this.#updateTopics()
     await this.#setup.applySecurity()
@@ -126,7 +136,11 @@ class MirrorCommand {
   async #updateTopics(): Promise<CopyPlan> {
     const { keepOffsets, append, dryRun } = this.#flags
     const earlier = [...this.#topics.map(({ name }) => name), ...this.#parked.failures.map(({ topic }) => topic)]
-    const selection = await selectTopics(this.#route, this.#flags, this.#timeoutMs, earlier)
+    const selected = await selectTopics(this.#route, this.#flags, this.#timeoutMs, earlier)
+    // The translation of ids replaces the copy of the whole registry.
+    const isCopied = ({ name }: SelectedTopic): boolean =>
+      this.#flags.copySchemas !== true || this.#route.rename(name) !== schemasTopic
+    const selection = { ...selected, topics: selected.topics.filter(isCopied) }
     const action = keepOffsets === true ? 'keep-offsets' : append === true ? 'append' : 'renumber'
     let topics: readonly SelectedTopic[] = this.#parked
       .update(selection, action)
@@ -221,6 +235,7 @@ class MirrorCommand {
     const mirror = new Mirror({
       ...this.#route,
       ...writing,
+      schemas: topics.some(({ name }) => this.#route.rename(name) === schemasTopic) ? undefined : this.#schemas,
       topics: topics.map(({ name }) => name),
       reservations: new Map(keepOffsets === true ? topics.map(({ name, reservation }) => [name, reservation]) : []),
       sharedEnds: new Map(

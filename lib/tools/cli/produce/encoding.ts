@@ -6,7 +6,7 @@ import { isNotFound } from '../../../client/schemas/registry-client.ts'
 import { openEncoder, type SchemaChoice, type SchemaEncoder } from '../../../client/schemas/schema-encoder.ts'
 import { ValueError } from '../../../schema/errors.ts'
 import { failureOf, usageFailure } from '../../common/failure.ts'
-import { readSchemaFile, withReferences } from '../../common/schema-files.ts'
+import { schemaToRegister } from '../schema/file-plan.ts'
 import { encodingAdvice, utf8Problem } from '../../common/text-encoding.ts'
 import type { ProduceFlags } from './flags.ts'
 import type { PlainCodec } from '../../../client/schemas/plain-codec.ts'
@@ -36,7 +36,7 @@ export async function openRecordEncoder(
       const advice = `"samsa schema list" shows all subjects, and "samsa schema register ${choice.subject} FILE" adds a schema.`
       throw isNotFound(error) ? failureOf(error).with({ advice }) : error
     })
-  const register = file === undefined ? undefined : await withReferences(registry, await readSchemaFile(file))
+  const register = file === undefined ? undefined : await schemaToRegister(registry, subject, file)
   const hasValueFlag = [flags.encode, flags.subject, file, version, message].some((flag) => flag !== undefined)
   const values =
     plain ??

@@ -23,9 +23,12 @@ import { systemClock } from '../../../common/system-deps.ts'
 import type { RecordEncoder } from './encoding.ts'
 import { objectLines } from './json-document.ts'
 import { ProducePace } from './pace.ts'
+import { SchemaWarning } from './schema-warning.ts'
 import { beginTransaction, newTransactions } from './transaction.ts'
 import { findInvalidUtf8, type InputFormat, type Lines, lines, recordReader } from './record-input.ts'
 import { withoutSuspensions } from './waking-clock.ts'
+
+type Append = BatchingProducer['append']
 
 interface Tally {
   readonly startedAt: number
@@ -79,9 +82,11 @@ export async function produce(topic: string, files: readonly string[], flags: Pr
       transactions === undefined
         ? new BatchingProducer(cluster, options)
         : await beginTransaction(transactions, cluster, timeoutMs)
+    const warning = new SchemaWarning(cluster, topic)
+    const append: Append = (name, record) => producer.append(name, warning.sent(record))
     let inputFailure: Error | undefined
     try {
-      await sendAll(producer, pace, topic, files, { ...flags, encoder: encode }, tally)
+      await sendAll({ append }, pace, topic, files, { ...flags, encoder: encode }, tally)
     } catch (error) {
       inputFailure = inputFailureOf(error)
     }
@@ -90,6 +95,7 @@ export async function produce(topic: string, files: readonly string[], flags: Pr
     if (isComplete) await transactions?.commit()
     else await transactions?.abort()
     progress.clear()
+    await warning.finish()
     if (isComplete || transactions === undefined || flags.json === true) summarize(topic, flags, tally)
     else if (flags.quiet !== true) say(`The transaction was aborted, so no records were committed to "${topic}".`)
     if (tally.failure !== undefined) throw deliveryFailure(topic, tally)
@@ -144,7 +150,7 @@ async function checkTopic(
 }
 
 async function sendAll(
-  producer: BatchingProducer,
+  producer: { readonly append: Append },
   pace: ProducePace,
   topic: string,
   files: readonly string[],

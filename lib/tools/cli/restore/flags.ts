@@ -20,6 +20,7 @@ export const declareRestore = (program: CliCommand) =>
     .option('--append', 'for a dump: allow writing to topics that already contain records')
     .option('-c, --config <key=value>', 'override a config for all restored topics; can be repeated', configEntry)
     .option('--rename <old=new>', 'rename a topic; "*=copy-*" renames all remaining topics; can be repeated', keyValue)
+    .option('--copy-schemas', "for a dump: register its schemas, and replace the ids in its records with the cluster's")
     .option('--map <file>', recordMapHelp)
     .option(
       '--backup <id>',

@@ -36,6 +36,8 @@ interface Summary {
 export async function restoreFromBackup(location: string, flags: RestoreFlags): Promise<void> {
   if (flags.append === true || flags.map !== undefined)
     throw usageFailure('--append and --map need a dump, because a backup keeps the original offsets.')
+  if (flags.copySchemas === true)
+    throw usageFailure('--copy-schemas needs a dump, because a backup keeps the original bytes.')
   if (
     flags.settings === 'only' &&
     (flags.topic ?? flags.rename ?? flags.until ?? flags.config ?? flags.offsetGap) !== undefined

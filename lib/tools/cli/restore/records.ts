@@ -18,10 +18,12 @@ import {
   type DumpReader,
   parseLine,
 } from '../../dump/dump-file.ts'
+import type { SchemaTransfer } from '../../common/schema-copies/schema-transfer.ts'
 
 /** How records are transformed and tracked while they are restored. */
 export interface CopyOptions {
   readonly change: RecordChange | undefined
+  readonly schemas?: SchemaTransfer | undefined
   readonly rename: (topic: string) => string
   /** Called for each run of written records, in order per partition, with the partition's new topic name. */
   readonly copied: (partition: NamedPartition, run: CopiedRun) => void
@@ -120,12 +122,14 @@ export class RecordRestorer {
 
   async #write(pending: Pending): Promise<void> {
     const { from, records, batches } = pending
-    const { change, rename, copied } = this.#options
+    const { change, rename, copied, schemas } = this.#options
     this.#pendingBytes -= pending.bytes
     pending.records = []
     pending.batches = []
     pending.bytes = 0
     const to = { topic: rename(from.topic), partition: from.partition }
+    await schemas?.examine(from.topic, records)
+    await schemas?.examineBatches(batches.map((bytes) => wholeBatch(from, bytes)))
     for (const bytes of await mergeForProducing(batches))
       await copyBatch(this.#producer, to, wholeBatch(from, bytes), change, (run) => copied(to, run))
     const kept = change === undefined ? records : records.flatMap((record) => change(record, from))

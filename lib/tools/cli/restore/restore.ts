@@ -19,6 +19,9 @@ import { RecordRestorer } from './records.ts'
 import { joinedTopics, renaming, requireRenamed } from '../shared/renames.ts'
 import { showPreview } from '../shared/dry-run.ts'
 import { requireSeparateRegistries } from '../shared/schemas-topic.ts'
+import { schemasTopic } from '../../../common/topic-names.ts'
+import { CarriedSchemas } from '../../common/schema-copies/carried-schemas.ts'
+import { SchemaTransfer } from '../../common/schema-copies/schema-transfer.ts'
 import { planCopies } from '../../topics-file/copy-plan.ts'
 import { readTopicStates } from '../../topics-file/topic-states.ts'
 import type { Step } from '../../topics-file/plan.ts'
@@ -49,6 +52,7 @@ async function restoreDump(file: string, flags: RestoreFlags): Promise<number> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     const startedAt = performance.now()
     await requireSeparateRegistries(cluster, Object.keys(header.topics), timeoutMs)
+    const schemas = schemaTransfer(cluster, header, flags, timeoutMs)
     const ends = await createTopics(cluster, header, name, flags, timeoutMs)
     if (typeof ends === 'number') return ends
     const offsets = new MovedOffsets(header.groups, ends)
@@ -67,7 +71,8 @@ async function restoreDump(file: string, flags: RestoreFlags): Promise<number> {
       },
     })
     const records = new RecordRestorer(reader, header.dump.format, producer, {
-      change,
+      schemas,
+      change: schemas?.before(change) ?? change,
       rename: renaming(flags.rename),
       copied: (partition, run) => offsets.copied(partition, run),
     })
@@ -91,6 +96,28 @@ async function restoreDump(file: string, flags: RestoreFlags): Promise<number> {
       return failureOf(error).with({ message: `the offsets of group "${group}" were not restored: ${message}` })
     })
     return reportFailures(failures, flags)
+  })
+}
+
+/** Returns undefined if the dump restores its whole registry, with the original ids. */
+function schemaTransfer(
+  target: Cluster,
+  header: DumpHeader,
+  flags: RestoreFlags,
+  timeoutMs: number,
+): SchemaTransfer | undefined {
+  if (schemasTopic in header.topics) return undefined
+  const warn = (text: string): void => say(`samsa: warning: ${text}`)
+  if (flags.copySchemas === true && header.schemas === undefined) warn('the dump has no schemas to copy.')
+  const schemas = new CarriedSchemas(header.schemas ?? [])
+  return new SchemaTransfer({
+    source: () => Promise.resolve(schemas),
+    rename: renaming(flags.rename),
+    mode: flags.copySchemas === true ? 'copy' : 'compare',
+    advice: 'Restore the topic again with --copy-schemas.',
+    target,
+    warn,
+    timeoutMs,
   })
 }
 

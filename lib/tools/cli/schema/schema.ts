@@ -1,18 +1,13 @@
 /** The subcommands of `samsa schema`. They use only the REST API, so they work with any compatible registry. */
 import { openBuiltInRegistry, openRegistry } from '../../../client/schemas/open-registry.ts'
-import {
-  type CheckResult,
-  RegistryClient,
-  type SchemaJson,
-  subjectPath,
-} from '../../../client/schemas/registry-client.ts'
+import { type CheckResult, RegistryClient, subjectPath } from '../../../client/schemas/registry-client.ts'
 import { listSubjects } from '../../../client/schemas/subject-list.ts'
 import { urlTransport } from '../../../client/schemas/transport.ts'
 import { plural } from '../../../common/quantities.ts'
 import { formatExactJson, parseExactJson } from '../../../schema/json.ts'
-import { schemaTypes } from '../../../schema/types.ts'
 import { exit, usageFailure } from '../../common/failure.ts'
-import { readSchemaFile, withReferences } from '../../common/schema-files.ts'
+import { findingsOf, newImports, registerImports, type SchemaPlan } from '../../common/schema-plan.ts'
+import { planFile } from './file-plan.ts'
 import { visible } from '../../common/visible-text.ts'
 import type { ClientFlags } from '../shared/base-command.ts'
 import { permission, showPreview } from '../shared/dry-run.ts'
@@ -68,9 +63,10 @@ export async function schemaShow(
     say(visible(`"${reference.name}" is version ${reference.version} of subject "${reference.subject}".`))
 }
 
-async function readSchema(registry: RegistryClient, file: string, flags: CheckFlags): Promise<SchemaJson> {
-  const type = schemaTypes.find((name) => name === flags.type?.toUpperCase())
-  return withReferences(registry, await readSchemaFile(file, type), flags.reference)
+/** Returns the field of the JSON output that lists the new or changed imports, if there are any. */
+function importsField(plan: SchemaPlan): { readonly imports?: readonly { subject: string; file: string }[] } {
+  const imports = newImports(plan).map(({ subject, file }) => ({ subject, file }))
+  return imports.length === 0 ? {} : { imports }
 }
 
 function reportFindings(subject: string, { isCompatible, errors, warnings }: CheckResult): void {
@@ -80,12 +76,19 @@ function reportFindings(subject: string, { isCompatible, errors, warnings }: Che
 }
 
 export async function schemaCheck(subject: string, file: string, flags: CheckFlags): Promise<number> {
-  const result = await withRegistry(flags, async (registry) =>
-    registry.check(subject, await readSchema(registry, file, flags)),
-  )
+  const result = await withRegistry(flags, async (registry) => {
+    const plan = await planFile(registry, subject, file, flags)
+    const { root } = plan
+    // A file that equals an older version may still be incompatible with the latest one.
+    const check = root.existing && (await registry.check(subject, root.schema))
+    const checked = { ...root, ...check, warnings: [...root.warnings, ...(check?.warnings ?? [])] }
+    return { ...findingsOf({ ...plan, root: checked }), ...importsField(plan) }
+  })
   if (flags.json === true) printJson({ subject, ...result })
   else {
     reportFindings(subject, result)
+    for (const one of result.imports ?? [])
+      say(`The import ${one.file} would add a version to subject "${one.subject}".`)
     if (result.isCompatible) say(`The schema is compatible with subject "${subject}".`)
   }
   return result.isCompatible ? exit.ok : exit.conflict
@@ -93,11 +96,9 @@ export async function schemaCheck(subject: string, file: string, flags: CheckFla
 
 export async function schemaRegister(subject: string, file: string, flags: RegisterFlags): Promise<number> {
   return withRegistry(flags, async (registry) => {
-    const schema = await readSchema(registry, file, flags)
-    const existing = await registry.lookUp(subject, schema)
-    // The response to a registration cannot carry warnings, so the schema is checked first.
-    const check =
-      existing === undefined ? await registry.check(subject, schema) : { isCompatible: true, errors: [], warnings: [] }
+    const plan = await planFile(registry, subject, file, flags)
+    const { existing } = plan.root
+    const check = { ...findingsOf(plan), ...importsField(plan) }
     if (flags.json !== true) reportFindings(subject, check)
     if (!check.isCompatible) {
       if (flags.json === true) printJson({ subject, ...check })
@@ -108,13 +109,16 @@ export async function schemaRegister(subject: string, file: string, flags: Regis
       showPreview(
         {
           json: { subject, isNew, ...check },
-          would: isNew ? [`add a version to subject "${subject}".`] : [],
+          would: isNew
+            ? [...newImports(plan), plan.root].map((one) => `add a version to subject "${one.subject}".`)
+            : [],
           notChecked: [permission],
         },
         flags,
       )
       return exit.ok
     }
+    const schema = await registerImports(registry, plan, say)
     const id = existing?.id ?? (await registry.register(subject, schema))
     const version = (existing ?? (await registry.lookUp(subject, schema)))?.version
     if (flags.json === true) printJson({ subject, version, id, isNew, ...check })

@@ -1,11 +1,11 @@
 /** Loads the file of `--proto` with its imports. */
-import { existsSync } from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
+import { dirname, resolve } from 'node:path'
 import { PlainCodec } from '../../../client/schemas/plain-codec.ts'
 import { SchemaError, ValueError } from '../../../schema/errors.ts'
 import { protoSource } from '../../../schema/plain-protobuf.ts'
 import { readClientFile } from '../../common/client-properties.ts'
 import { usageFailure } from '../../common/failure.ts'
+import { findProtoImport } from '../../common/schema-imports.ts'
 import { decodeText } from '../../common/text-encoding.ts'
 
 const read = (path: string): string => decodeText(readClientFile(path), path)
@@ -23,8 +23,7 @@ export function openProtoFile(file: string, message: string | undefined): PlainC
   }
 }
 
-/** Import paths are relative to the root of a source tree, which is the file's folder or one of its parents. */
-function findImport(path: string, folder: string): string | undefined {
-  if (existsSync(join(folder, path))) return read(join(folder, path))
-  return dirname(folder) === folder ? undefined : findImport(path, dirname(folder))
+function findImport(name: string, folder: string): string | undefined {
+  const path = findProtoImport(name, folder)
+  return path === undefined ? undefined : read(path)
 }

@@ -23,7 +23,7 @@ export async function requireSeparateRegistries(
     exit.conflict,
     `the topic "${schemasTopic}" of the target already has records, so schema ids would collide.`,
     {
-      advice: `Leave that topic out, copy it under another name with --rename ${schemasTopic}=NAME, or delete it in the target.`,
+      advice: `Leave that topic out or use --rename ${schemasTopic}=NAME, and add --copy-schemas to translate the ids. Alternatively, delete that topic in the target.`,
     },
   )
 }

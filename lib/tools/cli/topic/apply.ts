@@ -33,7 +33,14 @@ export async function topicApply(files: readonly string[], flags: TopicApplyFlag
     const failed = await executePlan(cluster, declared, plan, timeoutMs, isDryRun)
     const errors = failed.map(({ topic, failure }) => ({ name: topic, message: failure.message }))
     if (flags.json === true)
-      printJson({ dryRun: isDryRun, changes: steps, errors, undeclared, incomplete: gap?.message })
+      printJson({
+        dryRun: isDryRun,
+        changes: steps,
+        errors,
+        undeclared,
+        outdatedSchemas: plan.outdatedSchemas,
+        incomplete: gap?.message,
+      })
     else if (steps.length === 0 && failed.length === 0) say('All topics already match the files.')
     else if (isDryRun) say('Nothing was changed, because of --dry-run.')
     else if (failed.length === 0) say(`Done: ${plural(steps.length, 'change')}.`)
@@ -102,7 +109,8 @@ function failuresOf(failed: readonly FailedStep[]): readonly Failure[] {
   return failed.map(({ failure }) => failure)
 }
 
-function printWarnings({ steps, movedKeys }: Plan): void {
+function printWarnings({ steps, movedKeys, outdatedSchemas = [] }: Plan): void {
+  outdatedSchemas.forEach(warn)
   for (const step of steps)
     if (step.kind === 'schema') for (const warning of step.warnings) say(`Warning: ${step.file}: ${warning}`)
   if (movedKeys.length > 0)

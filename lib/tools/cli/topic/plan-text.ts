@@ -30,7 +30,7 @@ function describeStep(step: Step): string {
     case 'replicas':
       return `${step.kind}: ${step.from} → ${step.to}`
     case 'schema':
-      return `schema: register ${step.file} in subject "${step.subject}"`
+      return `schema: register ${step.file} in ${step.isImport === true ? 'the shared ' : ''}subject "${step.subject}"`
     case 'config':
       if (step.from !== null && step.to !== null && isSameValue(step.from, step.to))
         return `${step.name}: ${step.from} (inherited) → ${step.to}`

@@ -61,5 +61,19 @@ export function EncodingChoice({
     [subject, `${formatNames[schemaType]}, ${subject} v${version}`],
     ['', 'No schema'],
   ] as const
-  return <Select label={label} name={name} value={isDefault ? subject : ''} options={options} />
+  const [isPlain, setIsPlain] = useState(!isDefault)
+  return (
+    <>
+      <Select
+        label={label}
+        name={name}
+        value={isDefault ? subject : ''}
+        options={options}
+        onChange={(chosen) => setIsPlain(chosen === '')}
+      />
+      {isPlain && (
+        <p class="caution">This is sent as typed. Consumers that use the schema of {subject} cannot read plain text.</p>
+      )}
+    </>
+  )
 }
