@@ -10,7 +10,7 @@ export const delegation = message({
   /** The SASL mechanism whose credentials the sender has verified. */
   mechanism: [5, optional(text)],
   hasCertificate: [6, bool],
-  /** True if the HTTP listener has its own authentication settings, which replace those of the client listener. */
+  /** True if the HTTP listener has its own authentication settings, which replace the client listener's. */
   hasOwnRules: [7, bool],
   /** Set for a user whose password the cluster stores. The receiver must have the same credentials for that user. */
   credentialVersion: [8, optional(text)],

@@ -1,4 +1,4 @@
-/** The authentication rules of an HTTP listener. Unless it has its own, it follows those of a client listener. */
+/** The authentication rules of an HTTP listener. Unless it has its own, it follows a client listener. */
 import { listenerConfig, protocolOf } from './listener-configs.ts'
 import { authenticationListener, type BrokerConfig, explicit } from './resolve.ts'
 

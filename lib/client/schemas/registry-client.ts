@@ -77,7 +77,7 @@ export class RegistryClient {
     }
     if (status < 300) {
       if (isExpectedResult(method, path, parsed)) return parsed as Result
-      const problem = `The response to ${method} ${path} is not that of a schema registry. Check its URL.`
+      const problem = `The response to ${method} ${path} does not come from a schema registry. Check its URL.`
       throw new RegistryResponseError(status, status, problem)
     }
     const { error_code: code = status, message = `The schema registry responded with status ${status}.` } = (parsed ??
@@ -107,7 +107,7 @@ export class RegistryClient {
     const path = typeof id === 'string' ? `/schemas/guids/${id}` : `/schemas/ids/${id}${query}`
     const json = await this.request<SchemaJson & { readonly subject?: string }>('GET', path)
     if (!json.references?.length) return json
-    // The id may have been found in another context than that of `subject`, and its references belong to that context.
+    // The id may have been found outside the context of `subject`, and its references belong to its own context.
     const owner = json.subject ?? (await this.usesOf(id, subject).catch(ignoreMissingRoute))?.[0]?.subject ?? subject
     const references = json.references.map((one) => ({ ...one, subject: inContextOf(owner, one.subject) }))
     return { ...json, references }

@@ -134,7 +134,7 @@ async function sourceOf(
   return { type: schema.schemaType ?? 'AVRO', text: schema.schema, imports }
 }
 
-/** Returns the findings for a file and its imports. Those of an import start with its path. */
+/** Returns the findings for a file and its imports. An import's findings start with its path. */
 export function findingsOf({ root, imports }: SchemaPlan): CheckResult {
   const all = (kind: 'errors' | 'warnings'): string[] => [
     ...imports.flatMap((one) => one[kind].map((text) => `${one.file}: ${text}`)),

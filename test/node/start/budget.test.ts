@@ -52,7 +52,7 @@ async function restOffsets(between = async () => {}) {
   await call('POST', '/assignments', { partitions: [{ topic: 't', partition: 0 }] })
   const offsets = []
   while (offsets.at(-1) !== 9) {
-    const { json } = await call('GET', '/records')
+    const { json } = await call('GET', '/records?max_bytes=200000')
     if (offsets.length === 0 && json.length > 0) await between()
     offsets.push(...json.map(({ offset }) => offset))
   }

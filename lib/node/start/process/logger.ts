@@ -65,7 +65,7 @@ function filtered(logger: Logger, name: LoggerName, control: LogControl, limit: 
     control,
     debug: unlimited('debug'),
     info: limited('info'),
-    // The audit log limits the denials of each principal, so that one client cannot hide those of the others.
+    // The audit log limits the denials of each principal, so that one client cannot hide another's denials.
     warn: name === 'audit' ? unlimited('warn') : limited('warn'),
     error: limited('error'),
     fatal: unlimited('fatal'),

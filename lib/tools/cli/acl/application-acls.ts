@@ -141,7 +141,7 @@ const requiredRules = {
 
   'mirror-target': mirrorTargetRules,
 
-  /** The rules of the target include those of the source, so this kind works on both clusters. */
+  /** The target's rules include the source's, so this kind works on both clusters. */
   mirror(group: string, on: readonly string[]): Promise<readonly Rule[]> {
     say('"run mirror" includes write access, which the source cluster does not need. Use "run mirror-source" there.')
     return mirrorTargetRules(group, on)

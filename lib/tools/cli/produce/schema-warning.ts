@@ -8,7 +8,7 @@ import { say } from '../shared/output.ts'
 /** A registry that is unavailable delays the end of the command by at most this time. */
 const timeoutMs = 2000
 
-/** Watches the records of one command. The lookup runs beside the writes, and its failure is ignored. */
+/** Watches the records of one command. The lookup runs during the writes, and its failure is ignored. */
 export class SchemaWarning {
   readonly #cluster: Cluster
   readonly #topic: string

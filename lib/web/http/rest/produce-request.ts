@@ -1,4 +1,4 @@
-/** Parses a produce request of the REST Proxy API. A request is rejected unless all that it says can be stored. */
+/** Parses a produce request of the REST Proxy API. A request is rejected unless all of it can be stored. */
 import { isUtf8 } from 'node:buffer'
 import type { ProducerRecord } from '../../../client/producer/producer.ts'
 import { describeJsonError } from '../../../common/json-syntax.ts'
@@ -34,7 +34,7 @@ export function recordsOf(bytes: Buffer, format: Format | 'unnamed', to: Destina
   if (texts.length === 0) throw unprocessable('records may not be empty: expected {"records": [{"value": …}]}.')
   rejectUnsupported(fields, to)
   const misplaced = ['key', 'partition', 'headers'].find((name) => valueOf(fields, name) !== undefined)
-  if (misplaced !== undefined) throw unprocessable(`"${misplaced}" belongs in each record, and not beside "records".`)
+  if (misplaced !== undefined) throw unprocessable(`"${misplaced}" belongs in each record, and not next to "records".`)
   return texts.map((text) => parseRecord(text, format, to))
 }
 

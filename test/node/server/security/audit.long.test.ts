@@ -16,6 +16,8 @@ import { startNodeProcess } from '../../../support/node-process.ts'
 import { createTopic } from '../../../support/topics.ts'
 import { until } from '../../../support/waiting.ts'
 import { Wire } from '../../../support/wire.ts'
+import { createLogger } from '../../../../lib/node/start/process/logger.ts'
+import { testNode } from '../node.ts'
 import { commandsWith } from '../../../support/commands.ts'
 
 t.test('the audit log records denied requests and changes, but no secrets', async (t) => {
@@ -116,4 +118,19 @@ t.test('the audit log records denied requests and changes, but no secrets', asyn
   await until('the startup is logged', () => node.child.stdout().includes('node is ready'))
   assertMatch(t, node.child.stdout(), containing('authorizer.class.name is not set: ACLs have no effect on this node'))
   t.strictSame(await nodesIgnoringAcls([place], 5000), [1])
+})
+
+t.test('all events of a large request precede its response, and denials beyond the limit are counted', async (t) => {
+  const eventsOf = async (configs) => {
+    const lines = []
+    const destination = { write: (line) => lines.push(JSON.parse(line)) }
+    const logger = await createLogger({ level: 'error', pretty: false, destination })
+    const wire = await (await testNode(t, configs, { logger })).wire()
+    const topicNames = Array.from({ length: 3000 }, (_, index) => `t${index}`)
+    await wire.request(deleteTopics, 5, { topicNames, timeoutMs: 60_000 })
+    return lines.filter(({ name }) => name === 'audit')
+  }
+  t.equal((await eventsOf({})).length, 3000)
+  const denials = await eventsOf({ 'authorizer.class.name': standardAuthorizer })
+  t.ok(denials.length > 990 && denials.length <= 1000 && denials[0].omitted >= 2000, JSON.stringify(denials[0]))
 })
