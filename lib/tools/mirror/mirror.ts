@@ -100,6 +100,8 @@ export class Mirror {
     at: -Infinity,
     partitions: [],
   }
+  /** Set while fetched batches wait for their schemas. A later change of position must not overtake them. */
+  #heldMoves: (() => void)[] | undefined
   #translating: Promise<void> | undefined
   #groupFailures: readonly Failure[] = []
   #records = 0
@@ -198,6 +200,7 @@ export class Mirror {
       if (batches?.[0] === undefined) return
       const task = this.#tasks.get(partitionKey(batches[0]))
       const { topic } = batches[0]
+      this.#heldMoves = []
       await this.#options.schemas?.examineBatches(batches).catch((error: unknown) => {
         throw failureIn(topic, error)
       })
@@ -207,6 +210,8 @@ export class Mirror {
         const end = baseOffset((batches.at(-1) ?? batches[0]).bytes)
         throw new UnreadableBatchError(batches[0], end, `a batch that cannot be decoded (${String(error)})`)
       }
+      for (const move of this.#heldMoves) move()
+      this.#heldMoves = undefined
       while (!this.#isClosed && this.#heldBytes() > maxHeldBytes) await this.#options.source.delay(5)
     }
   }
@@ -353,7 +358,10 @@ export class Mirror {
 
   #moveTo(from: NamedPartition, offset: Offset): void {
     const task = this.#tasks.get(partitionKey(from))
-    task?.mirror.moveTo({ offset, leaderEpoch: task.epochs.before(offset), topicId: task.epochs.topicId })
+    if (task === undefined) return
+    const next = { offset, leaderEpoch: task.epochs.before(offset), topicId: task.epochs.topicId }
+    if (this.#heldMoves === undefined) task.mirror.moveTo(next)
+    else this.#heldMoves.push(() => task.mirror.moveTo(next))
   }
 
   async #logStart(from: NamedPartition): Promise<Offset> {

@@ -107,6 +107,7 @@ async function records(t, { page, url, dialog, button, inspect, open }) {
   await page.getByText('No records yet.').waitFor({ state: 'detached' })
   await inspect(t, 'send-record')
   await dialog.getByLabel('Encoding of the value').selectOption('')
+  await dialog.getByText('cannot read plain text').waitFor()
   await send('{"id":2}')
   await page.getByRole('row').filter({ hasText: '"id":2' }).waitFor({ state: 'attached' })
   await page.keyboard.press('Escape')
