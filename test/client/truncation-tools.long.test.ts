@@ -12,6 +12,7 @@ import { ConnectState, stateSettings } from '../../lib/tools/connect/state.ts'
 import { defineSink } from '../../lib/tools/connect/types.ts'
 import { Kafka } from '../../lib/web/http/kafka.ts'
 import { RestConsumer } from '../../lib/web/http/rest/consumer.ts'
+import { MemoryAccount } from '../../lib/io/memory-pool.ts'
 import { Mirror } from '../../lib/tools/mirror/mirror.ts'
 import { silentLogger } from '../../lib/node/start/process/logger.ts'
 import { systemClock } from '../../lib/common/system-deps.ts'
@@ -150,12 +151,15 @@ const rest = running(received, () => {
     offsetReset: 'earliest',
     autoCommit: true,
     maxWaitMs: 500,
+    minBytes: 0,
   })
+  const account = new MemoryAccount({ progress: () => undefined })
+  const poll = { maxBytes: 1 << 20, waitMs: 500, left: new AbortController().signal, isConnected: () => true, account }
   let isOver = false
   const done = (async () => {
     await consumer.subscribe(['t'], undefined)
     while (!isOver)
-      for (const record of await consumer.records(1 << 20, 500))
+      for (const record of await consumer.records(poll))
         received.push(String((JSON.parse(record) as { value: number }).value))
   })()
   return {

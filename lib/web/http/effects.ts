@@ -35,7 +35,7 @@ export const routeEffects: Readonly<Record<'reads' | 'changes', readonly string[
     ...under('PATCH /api/', 'topics/:topic', 'configs/:type/:name', 'quotas'),
     ...under('DELETE /api/', 'topics/:topic', 'topics/:topic/records', 'groups/:group', 'users/:name', 'acls'),
     // A consumer of the REST Proxy API joins its group and commits offsets, even in a GET request.
-    'POST /consumers/:group',
+    ...under('POST /consumers/:group', '', '/'),
     `GET ${consumer}/records`,
     ...under(`POST ${consumer}/`, 'subscription', 'assignments', 'offsets'),
     ...under(`POST ${consumer}/positions`, '', '/beginning', '/end'),
