@@ -10,7 +10,17 @@ export {
   type Reassignment,
   type TopicDescription,
 } from './api/admin.ts'
-export { type Codec, type Decoder, type Encoder, bytes, json, type StandardSchema, text } from './api/codecs.ts'
+export {
+  type Codec,
+  type Decoder,
+  type Encoder,
+  bytes,
+  json,
+  type JsonOptions,
+  type StandardSchema,
+  text,
+} from './api/codecs.ts'
+export type { JsonNumber } from '../values/json.ts'
 export type { AdminOptions, ClientOptions, SaslOptions, TlsOptions } from './api/client-options.ts'
 export { Consumer } from './api/consumer.ts'
 export type { ConsumerOptions, RebalanceListener } from './api/consumer-options.ts'

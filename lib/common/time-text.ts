@@ -5,6 +5,9 @@
  * a duration before now. Returns undefined for anything else.
  */
 export function parseTime(text: string, nowMs: number): number | undefined {
+  // This is the fast path for the most common form.
+  if (/^\d{4}-\d\d-\d\dT(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d{3})?Z$/.test(text))
+    return isCalendarDay(text) ? Date.parse(text) : undefined
   const trimmed = text.trim()
   const age = shortDurationMs(
     trimmed.replace(/ ago$/, '').replace(/ ?(?:(s)ec(?:ond)?|(m)in(?:ute)?|(h)our|(d)ay)s?$/, '$1$2$3$4'),
@@ -27,6 +30,12 @@ export function epochMs(value: number): number | undefined {
   return Math.floor(ms + 0.001)
 }
 
+/** Whether text starts with a date that exists, such as 2026-01-31. `Date.parse` would accept February 30. */
+export function isCalendarDay(text: string): boolean {
+  if (/^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])/.test(text)) return true
+  return /^\d{4}-\d\d-\d\d/.test(text) && new Date(text.slice(0, 10)).getUTCDate() === Number(text.slice(8, 10))
+}
+
 function isoMs(text: string): number | undefined {
   const match =
     /^(\d{4}-\d\d)(-\d\d)?(?:(?:T| +)(\d\d:\d\d)(:\d\d)?(?:[.,](\d+))?)? ?(?:(Z|UTC|GMT)|([+-]\d\d):?(\d\d)?)?$/i.exec(
@@ -36,9 +45,7 @@ function isoMs(text: string): number | undefined {
   const [, month = '', day = '-01', minute = '00:00', second = ':00', fraction = '0', , hours = '+00', minutes = '00'] =
     match
   const local = `${month}${day}T${minute}${second}.${fraction.slice(0, 3)}`
-  const asUtc = Date.parse(`${local}Z`)
-  // Date.parse turns February 30 into March 2.
-  if (Number.isNaN(asUtc) || !new Date(asUtc).toISOString().startsWith(`${month}${day}`)) return undefined
+  if (!isCalendarDay(local) || minute >= '24' || Number.isNaN(Date.parse(`${local}Z`))) return undefined
   return Date.parse(`${local}${hours}:${minutes}`)
 }
 

@@ -1,5 +1,6 @@
 /** Writes JSON text directly as bytes, which lets decoders avoid creating objects and strings. */
 import { ValueError } from './errors.ts'
+import type { TypedScalar } from '../values/record-value.ts'
 
 const slabBytes = 64 * 1024
 /** The maximum size of one decoded value. Avro can describe an array of billions of nulls in a few bytes. */
@@ -20,21 +21,16 @@ export function fragmentOf(text: string): Fragment {
   return { length, words: Array.from({ length: Math.ceil(length / 4) }, (_, index) => bytes.readInt32LE(4 * index)) }
 }
 
-/** A JSON string that stands for a value which JSON has no exact notation for. */
-export interface TypedString {
-  /** The position of the opening quote in the value's bytes. */
-  readonly at: number
-  readonly type: 'number' | 'time'
-}
-
 /** A buffer for one value at a time. Values share slabs, which are never overwritten. */
 export class JsonOutput {
   #bytes = Buffer.allocUnsafe(0)
   #view = new DataView(new ArrayBuffer(0))
   #start = 0
   #at = 0
-  /** The typed strings of the current value, in ascending order. */
-  typed: TypedString[] = []
+  /** The typed scalars of the current value, in ascending order. */
+  typed: TypedScalar[] = []
+  /** The name of the current value's Protobuf message. */
+  message: string | undefined
 
   /** The size of the current value so far. */
   get length(): number {
@@ -46,6 +42,7 @@ export class JsonOutput {
     const value = this.#bytes.subarray(this.#start, this.#at)
     this.#start = this.#at
     this.typed = []
+    this.message = undefined
     return value
   }
 
@@ -53,10 +50,11 @@ export class JsonOutput {
   discard(): void {
     this.#at = this.#start
     this.typed = []
+    this.message = undefined
   }
 
-  /** Declares the type of the string that is written next. */
-  mark(type: TypedString['type']): void {
+  /** Declares the type of the scalar that is written next. */
+  mark(type: TypedScalar['type']): void {
     this.typed.push({ at: this.length, type })
   }
 

@@ -3,8 +3,6 @@ import { SchemaError } from './errors.ts'
 
 /** The maximum size of a schema's text. */
 export const maxSchemaBytes = 1_000_000
-/** The maximum nesting of JSON arrays and objects, of Protobuf declarations, and of decoded values. */
-export const maxNesting = 200
 /** The maximum length of a name, which is repeated in the full name of everything that it contains. */
 export const maxNameLength = 1000
 /** The maximum length of a chain of references. */

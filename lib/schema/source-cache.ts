@@ -1,6 +1,6 @@
 /** Parses schemas of any format, and caches them by their content. Loading this module loads all formats. */
 import { createHash } from 'node:crypto'
-import { BoundedCache } from './bounded-cache.ts'
+import { BoundedCache } from '../common/bounded-cache.ts'
 import { parseSchema } from './parse.ts'
 import { mapSource, type SchemaSource } from './references.ts'
 import type { Schema } from './types.ts'

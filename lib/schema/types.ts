@@ -1,5 +1,5 @@
 /** The interface that the three schema formats implement. */
-import type { Json } from './json.ts'
+import type { Json } from '../values/json-tree.ts'
 import type { JsonOutput } from './json-output.ts'
 
 /** The schema formats, with the names that the registry's REST API uses. */
@@ -43,10 +43,27 @@ export interface Schema {
   /** Reports why this schema cannot read data of `writer`, which has the same type. Throws SchemaError. */
   compareWithWriter(writer: Schema, comparison: Comparison): Finding[]
   /** Appends the value that starts at `start` to `output` as JSON. Throws ValueError. */
-  decode(bytes: Buffer, start: number, output: JsonOutput): void
+  decode(bytes: Buffer, start: number, output: JsonOutput, reading?: Reading): void
   /** Encodes a value. `messageName` selects a Protobuf message other than the first. Throws ValueError. */
-  encode(value: Json, messageName?: string): Buffer
+  encode(value: Json, messageName?: string, onDoubt?: OnDoubt): Buffer
+  /** Whether a Protobuf schema declares the message with this full name. */
+  hasMessage?(name: string): boolean
+  /** Returns the forms that a top-level field accepts, or undefined if they are not known. */
+  formsOf(field: string, messageName?: string): readonly FieldForm[] | undefined
 }
+
+/** The schema to which values are resolved. A part of a value that it cannot read stays as it was written. */
+export interface Reading {
+  readonly schema: Schema
+  /** Whether the fields, enum symbols and digits that only the writer's schema has are kept. */
+  readonly keepsWritten: boolean
+}
+
+/** Receives a warning about a rounded number or a guessed message. Without it, no number is rounded. */
+export type OnDoubt = (kind: 'rounded' | 'guessed', text: string) => void
+
+/** The kinds of JSON values, and the strings that cannot be arbitrary text. */
+export type FieldForm = 'null' | 'boolean' | 'number' | 'string' | 'array' | 'object' | 'date' | 'formatted'
 
 /** A schema that another schema refers to by an Avro name, a Protobuf import path or a `$ref`. */
 export interface SchemaImport<Imported = Schema> {

@@ -1,7 +1,7 @@
 /** Aggregate functions. Their states are mergeable, because session windows can merge. */
 import { keyOf, order } from './comparison.ts'
-import { calculate, compareNumbers, type Numeric } from './numbers.ts'
-import type { Value } from './values.ts'
+import { calculate, compareNumbers, type Numeric } from '../values/numbers.ts'
+import type { Value } from '../values/value.ts'
 
 /** An aggregate function. `add` and `merge` return the new state, and may change their first argument. */
 export interface Aggregate<State = unknown> {

@@ -1,27 +1,21 @@
 /** The equality and order of values, which comparisons, groups, `distinct` and joins share. */
-import { compareNumbers, ExactNumber, type Numeric, parseExact } from './numbers.ts'
-import {
-  booleanOf,
-  isContainer,
-  isNumeric,
-  isoTimeOf,
-  nanosOf,
-  numericOf,
-  timeAt,
-  timeOf,
-  type Value,
-} from './values.ts'
+import { compareNumbers, ExactNumber, type Numeric, parseExact } from '../values/numbers.ts'
+import { booleanOf, isoTimeOf, numberOf, numericOf, timeOf } from './values.ts'
+import { isContainer, isNumeric, type Value } from '../values/value.ts'
+import { epochNanos, nanosOf, timeAt } from '../values/times.ts'
+import { DeclaredNumber, isCountedTime } from '../values/declared-number.ts'
 
-/** Gives a string the type that JSON could not express: a time, or a long integer that `parseJson` has quoted. */
+/** Gives a string the type that JSON could not express: a time, or a long integer that the parser has quoted. */
 export function typed(value: Value): Value {
   if (typeof value !== 'string') return value
   return (value.length > 15 && /^-?[1-9]\d+$/.test(value) ? parseExact(value) : isoTimeOf(value)) ?? value
 }
 
+const high = /[\uD800-\uFFFF]/
+
 /** Compares by code point, which differs from the order of JavaScript only if both strings have high code units. */
 function compareText(left: string, right: string): number {
   if (left === right) return 0
-  const high = /[\uD800-\uFFFF]/
   const difference = high.test(left) && high.test(right) ? Buffer.compare(Buffer.from(left), Buffer.from(right)) : 0
   return difference || (left < right ? -1 : 1)
 }
@@ -33,13 +27,18 @@ function compareText(left: string, right: string): number {
 export function compare(first: Value, second: Value, nowMs: number): number | null {
   if (first === null || second === null) return null
   if (typeof first === 'number' && typeof second === 'number') return compareNumbers(first, second)
-  const [left, right] = [typed(first), typed(second)]
+  if (first === second) return 0
+  const left = typed(first)
+  const right = typed(second)
+  const byUnit = isCountedTime(left) || isCountedTime(right) ? compareCounts(left, right, nowMs) : undefined
+  if (byUnit !== undefined) return byUnit
   if (typeof first === 'string' && typeof second === 'string') {
     const isTyped = (left instanceof Date && right instanceof Date) || (isNumeric(left) && isNumeric(right))
     if (!isTyped) return compareText(first, second)
   }
   if (left instanceof Date || right instanceof Date) {
-    const [a, b] = [timeOf(left, nowMs), timeOf(right, nowMs)]
+    const a = timeOf(left, nowMs)
+    const b = timeOf(right, nowMs)
     return a === null || b === null ? null : a.getTime() - b.getTime() || nanosOf(a) - nanosOf(b)
   }
   if (isContainer(left) || isContainer(right))
@@ -47,6 +46,17 @@ export function compare(first: Value, second: Value, nowMs: number): number | nu
   const convert = typeof left === 'boolean' || typeof right === 'boolean' ? numberOrBoolean : numericOf
   const [a, b] = [convert(left), convert(right)]
   return a === null || b === null ? null : compareNumbers(a, b)
+}
+
+/** Compares a count of units with another time. Returns undefined if the other value is a number or is not a time. */
+function compareCounts(left: Value, right: Value, nowMs: number): number | undefined {
+  const isOfDay = [left, right].some((value) => isCountedTime(value) && value.type.startsWith('time:'))
+  const [a = null, b = null] = [left, right].map((value) => {
+    if (value instanceof Date || isCountedTime(value)) return value
+    if (typeof value !== 'string' || numberOf(value) !== null) return null
+    return timeOf(isOfDay ? `1970-01-01 ${value}` : value, nowMs)
+  })
+  return a === null || b === null ? undefined : Number(epochNanos(a) - epochNanos(b))
 }
 
 function numberOrBoolean(value: Value): Numeric | null {
@@ -70,7 +80,12 @@ function rankOf(value: Value): number {
 /** The total order for `order by`: numbers, times, strings, objects and arrays, and finally null. */
 export function order(first: Value, second: Value): number {
   if (typeof first === 'number' && typeof second === 'number') return compareNumbers(first, second)
-  const [left, right] = [typed(first), typed(second)]
+  const left = typed(first)
+  const right = typed(second)
+  // Older records and stored state can have the same field without its declared type.
+  const isDeclared = left instanceof DeclaredNumber || right instanceof DeclaredNumber
+  const difference = isDeclared ? compare(left, right, NaN) : null
+  if (difference !== null) return difference
   return rankOf(left) - rankOf(right) || (compare(left, right, 0) ?? 0)
 }
 
@@ -97,6 +112,7 @@ export function keyOf(value: Value): string {
     return text.includes('e') ? (parseExact(text)?.shortest() ?? text) : text
   }
   if (value === null || typeof value === 'boolean') return String(value)
+  if (value instanceof DeclaredNumber) return keyOf(value.plain)
   if (value instanceof ExactNumber) return value.shortest()
   if (value instanceof Date) return JSON.stringify(timeAt(value.getTime(), nanosOf(value)))
   if (Array.isArray(value)) return `[${value.length === 1 ? keyOf(value[0] as Value) : value.map(keyOf).join()}]`

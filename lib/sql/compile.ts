@@ -1,16 +1,18 @@
 /** Compiles expressions into functions of a row. */
 import { nearest } from '../common/nearest.ts'
 import { aggregates } from './aggregates.ts'
-import { arithmetic, hasDuration } from './arithmetic.ts'
+import { arithmetic, convertsUnits, hasDuration } from './arithmetic.ts'
 import { compare } from './comparison.ts'
 import { functions, synonyms } from './functions.ts'
-import { calculate, rounded } from './numbers.ts'
+import { calculate, rounded } from '../values/numbers.ts'
 import { compilePath } from './paths.ts'
 import type { Compute, Row, Scope } from './rows.ts'
 import { type CastType, type Expression, SqlError } from './syntax.ts'
 import { functionAlternative } from './unsupported.ts'
-import { CalendarDate, textOf, timeOf, type Value } from './values.ts'
-import { conversions, reporter } from './warnings.ts'
+import { CalendarDate } from '../values/times.ts'
+import { textOf, timeOf } from './values.ts'
+import type { Value } from '../values/value.ts'
+import { conversions, reporter, textOrderCheck } from './warnings.ts'
 
 /** Compiles an expression. Throws SqlError if it is invalid in this scope. */
 export function compile(expression: Expression, scope: Scope): Compute {
@@ -79,7 +81,7 @@ function checkTimes(compared: readonly Expression[], { nowMs }: Scope): void {
 
 function isTime(expression: Expression): boolean {
   if (expression.kind === 'cast') return expression.type === 'time' || expression.type === 'date'
-  if (expression.kind === 'call') return expression.name === 'now' || expression.name === 'date_trunc'
+  if (expression.kind === 'call') return ['now', 'date_trunc', 'parse_timestamp'].includes(expression.name)
   return expression.kind === 'path' && String(expression.parts.at(-1)).toLowerCase() === '_time'
 }
 
@@ -96,12 +98,16 @@ function comparer(subject: string, { observations, nowMs }: Scope): (left: Value
     observations,
     `${subject} could not compare {n} pair{|s} of values of different types, such as {value}.`,
   )
-  return (left, right) =>
-    left === null || right === null ? null : (compare(left, right, nowMs) ?? report([left, right]))
+  const check = /^"([<>]=?|between)"$/.test(subject) ? textOrderCheck(observations, subject) : undefined
+  return (left, right) => {
+    check?.(left, right)
+    return left === null || right === null ? null : (compare(left, right, nowMs) ?? report([left, right]))
+  }
 }
 
 function operandScope(expression: Expression, scope: Scope): Scope {
-  return hasDuration(expression) ? { ...scope, isNextToDuration: true } : scope
+  if (!hasDuration(expression)) return scope
+  return { ...scope, isNextToDuration: true, convertsUnits: scope.convertsUnits === true || convertsUnits(expression) }
 }
 
 function among(expression: Expression & { readonly kind: 'in' }, scope: Scope): Compute {
@@ -154,7 +160,8 @@ function binary(expression: Expression & { readonly kind: 'binary' }, scope: Sco
   const unlessNull =
     (apply: (a: Value, b: Value) => Value): Compute =>
     (row) => {
-      const [a, b] = [left(row), right(row)]
+      const a = left(row)
+      const b = right(row)
       return a === null || b === null ? null : apply(a, b)
     }
   const differenceOf = comparer(`"${operator}"`, scope)
@@ -175,7 +182,7 @@ function binary(expression: Expression & { readonly kind: 'binary' }, scope: Sco
         Array.isArray(a) && Array.isArray(b) ? (a.concat(b) as Value) : textOf(a) + textOf(b),
       )
     default:
-      return unlessNull(arithmetic(operator, expression, scope))
+      return unlessNull(arithmetic(operator, expression, scope, inner))
   }
 }
 

@@ -3,7 +3,11 @@ import type { ConsumedRecord, RecordChunk } from '../client/consumer/fetched-bat
 import type { DecodedRecord } from '../client/schemas/schema-decoder.ts'
 import { keyText } from '../common/key-text.ts'
 import type { SqlRecord } from './rows.ts'
-import { jsonOrText, parseDecoded, parseJson, type Value } from './values.ts'
+import type { Value } from '../values/value.ts'
+import { readValue } from '../values/record-value.ts'
+import type { NumberRule } from '../values/json.ts'
+import { parseTypes, type RecordTypes } from '../values/types.ts'
+import { typeHeader } from '../values/headers.ts'
 
 /** A record whose key, value and headers are decoded only when an expression reads them. */
 export class FetchedRecord implements SqlRecord {
@@ -26,7 +30,7 @@ export class FetchedRecord implements SqlRecord {
     const record = this.#record
     // A key that was decoded with a schema is JSON text, so parse it to remove the quotes around a string.
     const part = 'raw' in record ? record.decodedKey : undefined
-    return part?.json === undefined ? record.key && keyText(record.key) : parseDecoded(part.json, part.typed)
+    return part?.json === undefined ? record.key && keyText(record.key) : readValue(part)
   }
 
   get rawKey(): string | undefined {
@@ -35,7 +39,24 @@ export class FetchedRecord implements SqlRecord {
   }
 
   get value(): Value {
-    return (this.#value ??= valueOf(this.#record))
+    return (this.#value ??= this.read())
+  }
+
+  /** Parses the value again, with the given rule for long numbers. */
+  read(rule?: NumberRule): Value {
+    const record = this.#record
+    const part = 'raw' in record ? record.decodedValue : undefined
+    return readValue(part?.json === undefined ? record.value : part, this.types?.value, rule)
+  }
+
+  get message(): string | undefined {
+    return 'raw' in this.#record ? this.#record.decodedValue?.message : undefined
+  }
+
+  get types(): RecordTypes | undefined {
+    const { headers } = this.#record
+    const header = headers.length === 0 ? undefined : headers.findLast(({ key }) => key === typeHeader)?.value
+    return header ? readableTypes(header) : undefined
   }
 
   get headers(): { readonly [name: string]: Value } {
@@ -43,13 +64,11 @@ export class FetchedRecord implements SqlRecord {
   }
 }
 
-/** Returns the value of a record: JSON with the types of its schema, plain JSON, or text. */
-export function valueOf(record: ConsumedRecord | DecodedRecord, parse = parseJson): Value {
-  const part = 'raw' in record ? record.decodedValue : undefined
-  if (part?.json !== undefined) return parseDecoded(part.json, part.typed, parse)
-  if (record.value === null) return null
-  const text = record.value.toString()
-  const value = jsonOrText(text, parse)
-  // Binary values keep their bytes, so that different values do not become equal.
-  return value === text ? keyText(record.value) : value
+/** Parses a type header. A malformed header must not stop a query, which can still read its record as plain JSON. */
+export function readableTypes(header: Buffer | string): RecordTypes | undefined {
+  try {
+    return parseTypes(header)
+  } catch {
+    return undefined
+  }
 }

@@ -1,8 +1,12 @@
 /** Scalar functions. */
 import { TimeZone } from '../common/time-zone.ts'
-import { calculate, compareNumbers, doubleOf, type Numeric, rounded } from './numbers.ts'
-import { textOf, type Value } from './values.ts'
+import { calculate, compareNumbers, doubleOf, type Numeric, rounded } from '../values/numbers.ts'
+import { textOf } from './values.ts'
+import type { Value } from '../values/value.ts'
 import type { Conversions, Report } from './warnings.ts'
+import { BoundedCache } from '../common/bounded-cache.ts'
+import { dateFormat, type DateFormat } from '../values/date-format.ts'
+import { messageOf } from '../common/errors.ts'
 
 /** The services of one function call, which report the values that they cannot handle. */
 interface CallContext extends Conversions {
@@ -104,6 +108,47 @@ function zoneOf(name: string): TimeZone | undefined {
   return zones.get(name)
 }
 
+function zoneFault(zone: Value | undefined): string | undefined {
+  if (typeof zone !== 'string' || zoneOf(zone) !== undefined) return undefined
+  return `There is no time zone "${zone}": use a name such as Europe/Copenhagen.`
+}
+
+const formats = new BoundedCache<string, DateFormat>(10_000)
+
+/** Returns a compiled pattern, or the reason why it is invalid. */
+function formatOf(pattern: string): DateFormat | string {
+  const cached = formats.get(pattern)
+  if (cached !== undefined) return cached
+  // The classes of Java disagree about these two forms.
+  if (/MMMM|(?<!S)(?!SSS(?!S))S/.test(pattern.replace(/'[^']*'/g, '')))
+    return `"${pattern}" is not a supported pattern. Write a month as M, MM or MMM, and milliseconds as SSS.`
+  try {
+    formats.set(pattern, dateFormat(pattern), pattern.length + 1)
+    return formatOf(pattern)
+  } catch (error) {
+    return messageOf(error)
+  }
+}
+
+/** Defines a function of a value, a pattern and an optional time zone. */
+function withPattern(
+  apply: (value: Value, format: DateFormat, zone: TimeZone, context: CallContext) => Value,
+): RowFunction {
+  return {
+    args: [2, 3],
+    of: ([value = null, pattern = null, zoneName = 'UTC'], context) => {
+      if (value === null || pattern === null || zoneName === null) return null
+      const [format, zone] = [formatOf(textOf(pattern)), zoneOf(textOf(zoneName))]
+      if (typeof format === 'string') return context.invalid(pattern)
+      return zone === undefined ? context.invalid(zoneName) : apply(value, format, zone, context)
+    },
+    fault: ([, pattern, zone]) => {
+      const format = typeof pattern === 'string' && formatOf(pattern)
+      return typeof format === 'string' ? format : zoneFault(zone)
+    },
+  }
+}
+
 /** The scalar functions, keyed by name. */
 export const functions: Readonly<Record<string, RowFunction>> = {
   lower: text((value) => value.toLowerCase()),
@@ -181,11 +226,18 @@ export const functions: Readonly<Record<string, RowFunction>> = {
     fault: ([unit, , zone]) => {
       if (typeof unit === 'string' && unitOf(unit) === undefined)
         return `There is no unit "${unit}": date_trunc supports ${unitNames.join(', ')}.`
-      if (typeof zone === 'string' && zoneOf(zone) === undefined)
-        return `There is no time zone "${zone}": use a name such as Europe/Copenhagen.`
-      return undefined
+      return zoneFault(zone)
     },
   },
+  format_timestamp: withPattern((value, format, zone, context) => {
+    const time = context.time(value)
+    return time && format.format(time, zone.toLocal(time.getTime()) - time.getTime())
+  }),
+  parse_timestamp: withPattern((value, format, zone, { invalid }) => {
+    const time = format.read(textOf(value))
+    if (time?.isValid !== true) return invalid(value)
+    return new Date(time.offsetMs === undefined ? zone.fromLocal(time.localMs) : time.localMs - time.offsetMs)
+  }),
 }
 
 /** Aliases from other SQL dialects. */

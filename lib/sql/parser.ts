@@ -100,11 +100,15 @@ class Parser extends ExpressionParser {
     const source = this.#source(this.#takeBeforeName('table'))
     let since = this.take('since') ? this.#since() : undefined
     const unnests = this.#unnests()
-    const join = this.#join()
-    let graceMs = this.#grace()
+    const joins: Join[] = []
+    let graceMs: number | undefined
+    for (let join = this.#join(); join !== undefined; join = this.#join()) {
+      joins.push(join)
+      graceMs ??= this.#grace()
+      unnests.push(...this.#unnests())
+    }
+    graceMs ??= this.#grace()
     unnests.push(...this.#unnests())
-    if (join !== undefined && ['join', 'left', 'inner'].some((word) => this.is(word)))
-      throw new SqlError('Joins of more than two topics are not supported.', this.next)
     const where = this.take('where') ? this.expression() : undefined
     // Also accept `since` here, where users tend to append it to an existing query.
     since ??= this.take('since') ? this.#since() : undefined
@@ -120,7 +124,7 @@ class Parser extends ExpressionParser {
     const offset = this.#clause('offset') ? this.#limit() : 0
     emit ??= this.#emit()
     const output = { partitionBy, graceMs, orderBy, limit, offset, emit }
-    return { isDistinct, items, source, since, join, unnests, where, groupBy, having, ...output, spans: this.#spans }
+    return { isDistinct, items, source, since, joins, unnests, where, groupBy, having, ...output, spans: this.#spans }
   }
 
   #grace(): number | undefined {

@@ -1,7 +1,8 @@
 /** Compiles references to fields and built-in columns. */
 import { keyOf } from './comparison.ts'
 import type { Compute, Scope, SqlRecord } from './rows.ts'
-import { dateOf, isContainer, jsonOrText, type Value } from './values.ts'
+import { dateOf } from '../values/times.ts'
+import { isContainer, jsonOrText, type Value } from '../values/value.ts'
 import { reporter } from './warnings.ts'
 
 type Parts = readonly (string | number)[]
@@ -16,6 +17,10 @@ export const ownFields = new Map<string, (record: SqlRecord) => Value>([
   ['_offset', ({ offset }) => offset],
   ['_headers', ({ headers }) => headers],
   ['_topic', ({ topic }) => topic],
+  [
+    '_message',
+    ({ message, value }) => (value as Readonly<Record<string, Value>> | null)?.['_message'] ?? message ?? null,
+  ],
 ])
 
 /** Compiles a path such as `o.items[0].price`. */
@@ -63,19 +68,23 @@ function fromEitherTopic(name: string, read: Read, { sources, observations }: Sc
   const choices = sources.map((source) => `${source}.${name}`).join(' or ')
   const report = reporter(
     observations,
-    `"${name}" is ambiguous, because both topics have that field. Write ${choices}.`,
+    `"${name}" is ambiguous, because ${sources.length > 2 ? 'several' : 'both'} topics have that field. Write ${choices}.`,
   )
   const has = (record: SqlRecord | null | undefined): boolean => {
     const value = record?.value ?? null
     return isContainer(value) && Object.hasOwn(value, name)
   }
-  let wasLeft: boolean | undefined
-  return ({ records: [left, right] }) => {
-    const [isLeft, isRight] = [has(left), has(right)]
-    const value = read(isRight && !isLeft ? right : left)
-    if (!isLeft && !isRight) return value
-    wasLeft ??= isLeft
-    if (wasLeft !== isLeft || (isLeft && isRight && keyOf(value) !== keyOf(read(right)))) report(value)
+  let firstSide: number | undefined
+  return ({ records }) => {
+    const side = records.findIndex(has)
+    const value = read(records[Math.max(0, side)])
+    if (side < 0) return value
+    firstSide ??= side
+    if (
+      firstSide !== side ||
+      records.some((other, index) => index > side && has(other) && keyOf(read(other)) !== keyOf(value))
+    )
+      report(value)
     return value
   }
 }

@@ -1,7 +1,8 @@
 /** The inputs of compiled expressions. */
 import type { Expression } from './syntax.ts'
-import type { Value } from './values.ts'
+import type { Value } from '../values/value.ts'
 import type { Observations } from './warnings.ts'
+import type { RecordTypes } from '../values/types.ts'
 
 /** A record as queries see it. */
 export interface SqlRecord {
@@ -13,12 +14,15 @@ export interface SqlRecord {
   /** The stored bytes of the key as `keyText`, if a schema has decoded the key. */
   readonly rawKey?: string | undefined
   readonly value: Value
+  /** The name of the value's Protobuf message. */
+  readonly message?: string | undefined
+  readonly types?: RecordTypes | undefined
   readonly headers: { readonly [name: string]: Value }
 }
 
 /** The input of a compiled expression. */
 export interface Row {
-  /** One record, or two for a join. The second is null if a left join found no match. */
+  /** One record for each topic. A joined record is null if a left join found no match. */
   readonly records: readonly (SqlRecord | null)[]
   /** The current array elements, if the query uses `unnest`. */
   readonly elements?: readonly Value[]
@@ -38,6 +42,8 @@ export interface Scope {
   readonly observations: Observations
   /** Whether the expression is an operand next to a duration, so that a difference of dates is a duration too. */
   readonly isNextToDuration?: boolean
+  /** Whether an enclosing expression converts units of time itself, so that a count of units is only a number. */
+  readonly convertsUnits?: boolean
   /** The aliases of the `unnest` clauses in `from`, in the order of `Row.elements`. */
   readonly elements?: readonly string[]
   /**

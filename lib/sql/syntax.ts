@@ -95,7 +95,7 @@ export interface Source extends Span {
   readonly time: Expression | undefined
 }
 
-/** A join with a second topic. */
+/** A join with a further topic. */
 export interface Join {
   readonly source: Source
   /** Whether rows without a match are kept. */
@@ -121,7 +121,7 @@ export interface Query {
   readonly source: Source
   /** The start position as written in the query: a duration or a time. */
   readonly since: (Span & { readonly text: string }) | undefined
-  readonly join: Join | undefined
+  readonly joins: readonly Join[]
   readonly unnests: readonly Unnest[]
   readonly where: Expression | undefined
   readonly groupBy: readonly Expression[]
@@ -149,6 +149,11 @@ export interface Statement extends Span {
   readonly query: Query
 }
 
+/** Returns the topics that a query reads, in their order. */
+export function sourcesOf({ source, joins }: Query): readonly Source[] {
+  return [source, ...joins.map((join) => join.source)]
+}
+
 /** A function call. */
 export type Call = Expression & { readonly kind: 'call' }
 
@@ -165,7 +170,7 @@ export function callsIn(part: unknown): readonly Call[] {
 }
 
 /** Returns a key that is the same for equivalent expressions, regardless of their position in the query. */
-export function meaningOf(expression: Expression): string {
+export function meaningOf(expression: Expression | readonly unknown[]): string {
   return JSON.stringify(expression, (name, value: unknown) => (name === 'at' || name === 'end' ? undefined : value))
 }
 

@@ -88,7 +88,12 @@ const functionAdvice: readonly (readonly [RegExp, string])[] = [
   [/^(any|all|some|array_contains)$/, toUnnest],
   [/^(jsonb?_(extract|value|query).*|get_json_object|extractjsonfield)$/, toPath],
   [/^regexp_/, toLike],
-  [/^(date_part|date|year|month|day|hour|minute|to_char|date_format)$/, toTruncation],
+  [/^(date_part|date|year|month|day|hour|minute)$/, toTruncation],
+  [
+    /^(to_char|date_format|strftime|format_date|timestamptostring)$/,
+    "Write format_timestamp(_time, 'yyyy-MM-dd HH:mm').",
+  ],
+  [/^(to_date|strptime|parse_date|stringtotimestamp)$/, "Write parse_timestamp(day, 'dd.MM.yyyy')."],
   [/^(if|iif)$/, 'Write "case when CONDITION then A else B end".'],
   [/^(rollup|cube)$/, 'Run one query for each grouping.'],
 ]

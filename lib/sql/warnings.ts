@@ -1,7 +1,9 @@
 /** Collects what a query notices about its data: failed conversions, mixed types, and fields without values. */
 import { isPlainSpelling, typed } from './comparison.ts'
-import { booleanOf, isContainer, isNumeric, numberOf, numericOf, jsonText, timeOf, type Value } from './values.ts'
-import type { Numeric } from './numbers.ts'
+import { booleanOf, isoTimeOf, numberOf, numericOf, timeOf } from './values.ts'
+import { isContainer, isNumeric, jsonText, type Value } from '../values/value.ts'
+import type { Numeric } from '../values/numbers.ts'
+import { DeclaredNumber } from '../values/declared-number.ts'
 
 /** Tracks whether a field was read and whether it ever had a value, in order to detect misspelled names. */
 export interface FieldUse {
@@ -77,6 +79,33 @@ export function conversions(observations: Observations, subject: string, nowMs: 
   }
 }
 
+/** Returns a check for strings whose order as text is probably not the order that the query means. */
+export function textOrderCheck(observations: Observations, subject: string): (left: Value, right: Value) => void {
+  const report = reporter(
+    observations,
+    `${subject} compared numbers or times as text, such as {value}. Convert them with ::number or ::time.`,
+  )
+  const [decimal, longInteger] = [/^-?\d+\.\d+$/, /^\d{16,19}$/]
+  return (left, right) => {
+    if (typeof left !== 'string' || typeof right !== 'string') return
+    const isMisordered = decimal.test(left) && decimal.test(right) && left < right !== Number(left) < Number(right)
+    if (isMisordered || (longInteger.test(left) && isoTimeOf(right) !== null)) report([left, right])
+  }
+}
+
+/** Returns a check for declared numbers that can be equal, but have different keys. */
+function spellingCheck(observations: Observations, subject: string, use: string): (left: Value, right: Value) => void {
+  const report = reporter(
+    observations,
+    `${subject} has values with different scales or units, such as {value}. Convert them with ::number or ::time.`,
+  )
+  return (left, right) => {
+    if (!(left instanceof DeclaredNumber && right instanceof DeclaredNumber)) return
+    const hasZeros = left.scale !== right.scale && [left, right].some(({ plain }) => /\.\d*0$/.test(String(plain)))
+    if (left.unit !== right.unit || (hasZeros && use === 'grouped')) report([left, right])
+  }
+}
+
 function typeOf(value: Value): string {
   return isNumeric(value) ? 'number' : value instanceof Date ? 'time' : isContainer(value) ? 'container' : typeof value
 }
@@ -104,11 +133,15 @@ export function typeWatcher(
     observations,
     `${subject} has values of different types, such as {value}. Convert them with ::number, ::text or ::time.`,
   )
+  const check = use === 'sorted' ? textOrderCheck(observations, subject) : spellingCheck(observations, subject, use)
+  let previous: Value = null
   let first: string | undefined
   /** Some values that need no further check. Most keys repeat. */
   const accepted = new Set<Value>()
   return (value) => {
     if (value === null || accepted.has(value)) return value
+    check(previous, value)
+    previous = value
     const type = relevantTypes[use](typed(value))
     first ??= type
     if (type !== undefined && type !== first) report(value)

@@ -1,9 +1,9 @@
 /** Properties that hold for random schemas and values of all formats. */
 import t from 'tap'
-import { parseDecimal, rescale } from '../../lib/schema/decimal.ts'
+import { parseDecimal, rescale } from '../../lib/values/decimal.ts'
 import { checkCompatibility } from '../../lib/schema/levels.ts'
 import { parseSchema } from '../../lib/schema/parse.ts'
-import { chooseSeed, repeatRoundCommand, rounds, type Seeded, seeded } from '../support/seed.ts'
+import { chooseSeed, repeatRoundCommand, rounds, seeded, type Seeded } from '../support/seed.ts'
 import { decoded, encoded, randomInteger } from './values.ts'
 
 function several<Item>(random: Seeded, make: (index: number) => Item): Item[] {

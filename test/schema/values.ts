@@ -1,5 +1,5 @@
 /** Encodes, decodes and generates values for the tests of the schema formats. */
-import { parseExactJson } from '../../lib/schema/json.ts'
+import { parseExactJson } from '../../lib/values/json-tree.ts'
 import { JsonOutput } from '../../lib/schema/json-output.ts'
 import type { Schema } from '../../lib/schema/types.ts'
 import type { Seeded } from '../support/seed.ts'

@@ -80,6 +80,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/coordinator/share/delivery/delivery-state.ts',
   ],
   'lib/node/registry': [
+    'lib/values',
     'lib/common',
     'lib/config',
     'lib/protocol',
@@ -90,8 +91,10 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/broker/types.ts',
     'lib/node/quorum/types.ts',
   ],
-  'lib/schema': ['lib/common'],
+  'lib/values': ['lib/common'],
+  'lib/schema': ['lib/common', 'lib/values'],
   'lib/client': [
+    'lib/values',
     'lib/common',
     'lib/io/concurrency.ts',
     'lib/io/delay.ts',
@@ -100,8 +103,9 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/protocol',
     'lib/schema',
   ],
-  'lib/sql': ['lib/common', 'lib/schema/decimal.ts'],
+  'lib/sql': ['lib/common', 'lib/values'],
   'lib/tools/common': [
+    'lib/values',
     'lib/io/concurrency.ts',
     'lib/common',
     'lib/config',
@@ -128,7 +132,15 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/start/process/thread-pool.ts',
     'lib/node/start/types.ts',
   ],
-  'lib/tools/chaos': ['lib/common', 'lib/io/delay.ts', 'lib/schema', 'lib/protocol', 'lib/client', 'lib/tools/common'],
+  'lib/tools/chaos': [
+    'lib/values',
+    'lib/common',
+    'lib/io/delay.ts',
+    'lib/schema',
+    'lib/protocol',
+    'lib/client',
+    'lib/tools/common',
+  ],
   'lib/tools/local-chaos': [
     'lib/common',
     'lib/platform',
@@ -157,6 +169,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   ],
   'lib/tools/redrive': ['lib/common', 'lib/protocol', 'lib/client', 'lib/tools/common'],
   'lib/web/http': [
+    'lib/values',
     'lib/common',
     'lib/io',
     'lib/config',
@@ -166,6 +179,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/platform/sandbox.ts',
   ],
   'lib/tools/connect': [
+    'lib/values',
     'lib/common',
     'lib/platform/durable-files.ts',
     'lib/io/delay.ts',
@@ -192,6 +206,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/common/traffic.ts',
   ],
   'lib/tools/sql': [
+    'lib/values',
     'lib/common',
     'lib/sql',
     ...[
@@ -208,6 +223,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/tools/streams/plan.ts',
   ],
   'lib/tools/streams': [
+    'lib/values',
     'lib/sql/syntax.ts',
     'lib/tools/sql/continuous/persistent.ts', // `sql()` creates programs from statements
     'lib/common',
@@ -260,6 +276,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'storage/memory-disk.ts',
   ],
   'lib/tools/cli': [
+    'lib/values',
     'lib/common',
     'lib/io/delay.ts',
     'lib/schema',
@@ -342,6 +359,7 @@ export const pureFolders: readonly string[] = [
   'lib/node/lease',
   'lib/node/replication',
   'lib/node/coordinator',
+  'lib/values',
   'lib/sql',
   'lib/tools/chaos/core',
   'lib/tools/sql',

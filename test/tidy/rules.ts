@@ -446,6 +446,33 @@ export const portability: Rule = (files) =>
     return found
   })
 
+/** The folders that handle the values of records, and their files that parse something else with JSON.parse. */
+const valueFolders = [
+  'lib/sql',
+  'lib/tools/sql',
+  'lib/tools/connect/converters.ts',
+  'lib/tools/connect/transforms',
+  'lib/tools/connect/registry',
+  'lib/client/schemas/registry-codec.ts',
+]
+const ownJsonReaders = ['lib/tools/sql/continuous/output-records.ts', 'lib/tools/sql/continuous/stored-values.ts']
+
+/** Only lib/values represents exact numbers, parses the JSON of records, and names the headers that describe them. */
+export const values: Rule = (files) =>
+  files.flatMap((file) => {
+    if (!within(file.path, ['lib']) || within(file.path, ['lib/values'])) return []
+    const readsValues = within(file.path, valueFolders) && !ownJsonReaders.includes(file.path)
+    const found: string[] = []
+    walk(file.syntax, (node) => {
+      const isCopy =
+        (ts.isClassDeclaration(node) && /(Number|Decimal)$/.test(node.name?.text ?? '')) ||
+        (ts.isStringLiteral(node) && /^__(\w+_schema_id|samsa\.(types|key))$/.test(node.text)) ||
+        (readsValues && ts.isPropertyAccessExpression(node) && node.getText() === 'JSON.parse')
+      if (isCopy) found.push(`${file.path}:${lineOf(file.syntax, node)}: use the definition in lib/values instead`)
+    })
+    return found
+  })
+
 /** Names of files and declarations must not be generic. */
 export const names: Rule = (files) =>
   files.flatMap((file) => {

@@ -12,6 +12,7 @@ import {
   layers,
   lazyCommands,
   names,
+  values,
   packages,
   portability,
   purity,
@@ -53,6 +54,7 @@ const rules: Readonly<Record<string, Rule>> = {
   'code does not bypass the type checker': types,
   'tests use strict assertions': strictAssertions,
   'names are not generic': names,
+  'values have one implementation': values,
   'public exports have doc comments': documented,
   'comments are not too wide': width,
 }
@@ -118,6 +120,8 @@ t.test('each tidy rule detects a sample violation', (t) => {
   for (const name of ['match', 'has', 'hasStrict', 'same', 'notMatch', 'notHas', 'notSame', 'throws', 'rejects'])
     t.ok(complains(strictAssertions, 'test/a.test.ts', `t.${name}(a, b)`), name)
   t.notOk(complains(strictAssertions, 'test/a.test.ts', 't.strictSame(text.match(a), set.has(b))'))
+  t.ok(complains(values, 'lib/sql/a.ts', 'JSON.parse(text)'))
+  t.ok(complains(values, 'lib/web/a.ts', 'class ExactNumber {}'))
   t.ok(complains(names, 'raft/helpers.ts', ''))
   t.end()
 })

@@ -2,6 +2,8 @@
  * Codecs for keys, values and headers. They determine the types of records: a producer accepts the input type of
  * `encode`, and a consumer returns the output type of `decode`. Null keys and values bypass the codec.
  */
+import { formatJson } from '../../values/json.ts'
+import { jsonParser } from './json-parser.ts'
 
 /** Serializes a record's key, value or header. */
 export interface Encoder<Input> {
@@ -37,28 +39,42 @@ export const bytes: Codec<Buffer, Uint8Array | string> = {
   decode: (encoded) => encoded,
 }
 
+/** Options of `json`. */
+export interface JsonOptions {
+  /**
+   * With `true`, an integer beyond 2^53 is decoded as a bigint, and any other number that a double would round as a
+   * `JsonNumber`. With `false`, such numbers are rounded. By default, they are rounded, and the codec warns once.
+   */
+  readonly exact?: boolean | undefined
+}
+
 /**
  * Returns a JSON codec that assumes the given type and does not validate values. To validate them, pass a synchronous
  * Standard Schema validator: `json(schema)`.
  */
-export function json<Value>(): Codec<Value>
+export function json<Value>(options?: JsonOptions & { readonly '~standard'?: never }): Codec<Value>
 /**
  * Returns a JSON codec that validates values when they are produced and when they are consumed. It accepts any
  * synchronous Standard Schema validator, such as a zod, valibot or arktype schema.
  */
-export function json<Schema extends StandardSchema>(schema: Schema): Codec<SchemaOutput<Schema>, SchemaInput<Schema>>
-export function json(schema?: StandardSchema): Codec<unknown> {
+export function json<Schema extends StandardSchema>(
+  schema: Schema,
+  options?: JsonOptions,
+): Codec<SchemaOutput<Schema>, SchemaInput<Schema>>
+export function json(first?: StandardSchema | JsonOptions, second?: JsonOptions): Codec<unknown> {
+  const [schema, options] = first !== undefined && '~standard' in first ? [first, second] : [undefined, first ?? second]
+  const parse = jsonParser(options?.exact, 'json({ exact: true })')
   const check = (value: unknown): unknown => (schema === undefined ? value : validate(schema, value))
   return {
     encode(input) {
       check(input)
       // A validator may transform its input. Send the original, because consumers run the validator again.
-      const encoded = JSON.stringify(input) as string | undefined
+      const encoded = formatJson(input) as string | undefined
       if (encoded === undefined) throw new TypeError(`A ${typeof input} cannot be sent as JSON.`)
-      if (encoded.includes('{}')) JSON.stringify(input, rejectOpaque)
+      if (encoded.includes('{}')) formatJson(input, rejectOpaque)
       return Buffer.from(encoded)
     },
-    decode: (encoded) => check(JSON.parse(encoded.toString())),
+    decode: (encoded) => check(parse(encoded.toString())),
   }
 }
 

@@ -12,6 +12,8 @@ import { producerEngineOptions } from './engine-options.ts'
 import type { ProducerOptions } from './producer-options.ts'
 import type { ProducerRecord, RecordMetadata } from './records.ts'
 import { Transaction, type TransactionControl } from './transaction.ts'
+import { afterEncoding } from '../../values/headers.ts'
+import { readerOf } from '../schemas/schema-reader.ts'
 
 const defaultTransactionTimeoutMs = 60_000
 
@@ -203,13 +205,17 @@ export class Producer<
 
   #encodeHeaders(headers: NonNullable<ProducerRecord<Key, Value, Header>['headers']>) {
     const pairs = isIterable<readonly [string, Header | null]>(headers) ? [...headers] : Object.entries(headers)
-    return pairs.map((pair) => {
+    const encoded = pairs.map((pair) => {
       if (!Array.isArray(pair) || typeof pair[0] !== 'string')
         throw new TypeError('headers: each element of a list must be a [name, value] pair whose name is a string.')
       const [key, value] = pair
       if (value === undefined)
         throw new TypeError(`header "${key}": the value is undefined. Omit the header, or pass null.`)
       return { key, value: value === null ? null : encodeField(`header "${key}"`, this.#headers, value) }
+    })
+    return afterEncoding(encoded, {
+      key: readerOf(this.#key) !== undefined,
+      value: readerOf(this.#value) !== undefined,
     })
   }
 }

@@ -18,17 +18,21 @@ export interface SchemaCodecOptions extends Partial<Pick<ClientOptions, 'bootstr
   readonly references?:
     | readonly { readonly name: string; readonly subject: string; readonly version: number }[]
     | undefined
-  /** The Protobuf message to encode. Defaults to the first message of the schema. */
+  /** The Protobuf message to encode. Defaults to the message that a value was decoded as, or to the first one. */
   readonly message?: string | undefined
+  /** Whether the long decimals of a JSON Schema record are decoded as `JsonNumber`, as with `json`. */
+  readonly exact?: boolean | undefined
 }
 
 /**
- * A codec that decodes each record with the schema that it was written with. A consumer loads those schemas as it needs
- * them. Integers beyond the safe range of a number are decoded as bigints, and decimals and times as strings.
+ * A codec that resolves each record to the schema that the codec encodes with. A consumer loads the writers' schemas as
+ * it needs them. Integers beyond the safe range of a number are decoded as bigints, and decimals and times as strings.
  */
 export interface SchemaCodec<Value> extends Codec<Value> {
   /** Loads the schema of a key or value if necessary, and decodes it. This is for use outside of Samsa's consumers. */
   decodeAsync(bytes: Buffer): Promise<Value>
+  /** Returns the full name of the Protobuf message that a value was decoded from. */
+  messageOf(value: Value): string | undefined
 }
 
 /**

@@ -12,12 +12,15 @@ export type DecodedJson =
   | {
       readonly schemaId: number | string
       readonly schemaType: SchemaType
+      /** The full name of a Protobuf message. */
+      readonly message?: string
       readonly text: string
       readonly error?: undefined
     }
   | {
       readonly schemaId: number | string
       readonly schemaType?: undefined
+      readonly message?: undefined
       readonly text?: undefined
       readonly error: string
     }
@@ -48,9 +51,9 @@ export function recordJson(topic: string, partition: number, record: ConsumedRec
 }
 
 /** Converts a decoded key or value to its JSON form. */
-export function decodedJson({ id: schemaId, schema, json, problem }: DecodedPart): DecodedJson {
+export function decodedJson({ id: schemaId, schema, json, message, problem }: DecodedPart): DecodedJson {
   return problem === undefined
-    ? { schemaId, schemaType: schema.type, text: json.toString() }
+    ? { schemaId, schemaType: schema.type, ...(message !== undefined && { message }), text: json.toString() }
     : { schemaId, error: problem }
 }
 

@@ -1,12 +1,14 @@
 /** Decodes and encodes Protobuf values that have no schema id. */
 import { ValueError } from '../../schema/errors.ts'
-import { parseExactJson } from '../../schema/json.ts'
+import { parseExactJson } from '../../values/json-tree.ts'
 import { JsonOutput } from '../../schema/json-output.ts'
 import type { PlainMessage } from '../../schema/plain-protobuf.ts'
 import type { ProtobufSchema } from '../../schema/protobuf/schema.ts'
 import { parseCached } from '../../schema/source-cache.ts'
 import type { ConsumedRecord } from '../consumer/fetched-batches.ts'
 import type { DecodedPart, DecodedRecord } from './schema-decoder.ts'
+import { Doubts, type EncoderWarning } from './schema-encoder.ts'
+import type { FieldForm } from '../../schema/types.ts'
 
 const output = new JsonOutput()
 
@@ -14,6 +16,7 @@ const output = new JsonOutput()
 export class PlainCodec {
   /** The full name of the message, which takes the place of a schema id. */
   readonly id: string
+  readonly #doubts = new Doubts()
   readonly #schema: ProtobufSchema
   readonly #message: ReturnType<ProtobufSchema['message']>
 
@@ -38,7 +41,7 @@ export class PlainCodec {
   #decodeValue(bytes: Buffer): DecodedPart {
     try {
       this.#schema.decodePlain(this.#message, bytes, output)
-      return { id: this.id, schema: this.#schema, typed: output.typed, json: output.take() }
+      return { id: this.id, schema: this.#schema, typed: output.typed, message: this.id, json: output.take() }
     } catch (error) {
       output.discard()
       if (!(error instanceof ValueError)) throw error
@@ -46,10 +49,14 @@ export class PlainCodec {
     }
   }
 
+  formsOf(field: string): readonly FieldForm[] | undefined {
+    return this.#schema.formsOf(field, this.id)
+  }
+
   /** Encodes JSON text. Throws ValueError. */
-  encodeText(text: string): Buffer {
+  encodeText(text: string, warn?: EncoderWarning): Buffer {
     try {
-      return Buffer.from(this.#schema.encodePlain(this.#message, parseExactJson(text)))
+      return Buffer.from(this.#schema.encodePlain(this.#message, parseExactJson(text), this.#doubts.reportTo(warn)))
     } catch (error) {
       throw error instanceof SyntaxError ? new ValueError(`The value is not valid JSON: ${error.message}.`) : error
     }

@@ -1,6 +1,6 @@
 /** The implementation of `schemaCodec`, which is loaded on first use. */
-import { systemClock } from '../../common/system-deps.ts'
-import { jsonOfValue, parseExactJson, valueOfJson } from '../../schema/json.ts'
+import { systemClock, warn } from '../../common/system-deps.ts'
+import { jsonOfValue } from '../../values/json-tree.ts'
 import { ValueError } from '../../schema/errors.ts'
 import type { ClientOptions } from '../api/client-options.ts'
 import { Lifetime } from '../api/lifetime.ts'
@@ -11,11 +11,15 @@ import { SchemaDecoder } from './schema-decoder.ts'
 import { openEncoder, type SchemaChoice } from './schema-encoder.ts'
 import { schemaReader, type SchemaReader } from './schema-reader.ts'
 import { urlTransport } from './transport.ts'
-import type { RecordBytes } from './wire-format.ts'
+import { type RecordBytes, type SchemaId, schemaIdOf } from './wire-format.ts'
+import { exactNumbers, type NumberRule } from '../../values/json.ts'
+import { jsonParser } from '../api/json-parser.ts'
+import { schemaHeaders } from '../../values/headers.ts'
 
 /** The options of `schemaCodec`, which documents them. */
 interface CodecSettings
   extends Partial<Pick<ClientOptions, 'bootstrapServers' | 'ssl' | 'sasl'>>, Pick<SchemaChoice, 'version' | 'message'> {
+  readonly exact?: boolean | undefined
   readonly url?: string | undefined
   readonly subject?: string | undefined
   readonly schema?: string | object | undefined
@@ -25,6 +29,11 @@ interface CodecSettings
 
 /** The number of a subject's newest versions that are loaded in advance. */
 const maxPreloadedVersions = 100
+
+/** The Protobuf message of each decoded value, so that every codec encodes that value as the same message. */
+const messages = new WeakMap<object, string>()
+
+const bigIntegers: NumberRule = (literal) => (/^-?\d{1,100}$/.test(literal) ? exactNumbers(literal) : undefined)
 
 /** Opens a codec. Rejects with TypeError, KafkaError, RegistryResponseError or SchemaError. */
 export async function openCodec(settings: CodecSettings) {
@@ -45,32 +54,45 @@ export async function openCodec(settings: CodecSettings) {
     await decoder.load([opened.id, ...(await versionIds(registry, subject))], subject)
     return opened
   })
+  // Without a chosen version, the program may also expect the fields of other versions.
+  const reading = encoder && { schema: encoder.schema, keepsWritten: (schema ?? version) === undefined }
+  const parse = jsonParser(settings.exact, 'schemaCodec({ exact: true })', bigIntegers)
   const reader: SchemaReader = {
     load: (records, part) => {
       const missing = decoder.missing(records, part, subject ?? '')
       return missing.length === 0 ? undefined : lifetime.during(() => decoder.load(missing, subject ?? ''))
     },
     decode: (record, part) => {
-      const decoded = decoder.decodeLoaded(record, part, subject ?? '')
+      const decoded = decoder.decodeLoaded(record, part, subject ?? '', reading)
       if (decoded?.json === undefined)
         throw new ValueError(decoded?.problem ?? 'The data does not start with a schema id.')
-      const text = decoded.json.toString()
-      return /\d{16}/.test(text) ? valueOfJson(parseExactJson(text)) : (JSON.parse(text) as unknown)
+      const value = parse(decoded.json.toString())
+      if (decoded.message !== undefined && typeof value === 'object' && value !== null)
+        messages.set(value, decoded.message)
+      return value
     },
   }
-  const asRecord = (value: Buffer): RecordBytes => ({ key: null, value, headers: [] })
   return {
     [schemaReader]: reader,
     encode(value: unknown): Buffer {
       if (encoder === undefined) throw new TypeError('A schema codec needs the option "subject" to encode values.')
-      return encoder.encode(jsonOfValue(value))
+      const decodedAs = messages.get(value as object)
+      const own = decodedAs !== undefined && encoder.schema.hasMessage?.(decodedAs) === true ? decodedAs : undefined
+      return encoder.encode(jsonOfValue(value), (text) => warn(`Subject "${subject}": ${text}`), own)
     },
+    messageOf: (value: unknown): string | undefined => messages.get(value as object),
     decode: (bytes: Buffer): unknown => reader.decode(asRecord(bytes), 'value'),
     async decodeAsync(bytes: Buffer): Promise<unknown> {
       await reader.load([asRecord(bytes)], 'value')
       return reader.decode(asRecord(bytes), 'value')
     },
   }
+}
+
+/** A table stores a row together with the GUID from its header, and only a header may contain a GUID. */
+function asRecord(bytes: Buffer): RecordBytes {
+  if (typeof schemaIdOf(bytes, 'header') !== 'string') return { key: null, value: bytes, headers: [] }
+  return { key: null, value: Buffer.alloc(0), headers: [{ key: schemaHeaders.value, value: bytes }] }
 }
 
 function registryOf({ url, bootstrapServers, ssl, sasl }: CodecSettings): RegistryClient {
@@ -86,11 +108,13 @@ function registryOf({ url, bootstrapServers, ssl, sasl }: CodecSettings): Regist
  * Returns the schema ids of a subject's newest versions, so that they can be preloaded. Stream programs need this,
  * because their tables decode rows from local state without a fetch that would load the schemas.
  */
-async function versionIds(registry: RegistryClient, subject: string): Promise<number[]> {
+async function versionIds(registry: RegistryClient, subject: string): Promise<SchemaId[]> {
   const path = `${subjectPath(subject)}/versions`
   const versions = (await registry.request<number[]>('GET', `${path}?deleted=true`)).slice(-maxPreloadedVersions)
   const all = await Promise.all(
-    versions.map((version) => registry.request<VersionJson>('GET', `${path}/${version}?deleted=true`)),
+    versions.map((version) =>
+      registry.request<VersionJson & { readonly guid?: string }>('GET', `${path}/${version}?deleted=true`),
+    ),
   )
-  return all.map(({ id }) => id)
+  return all.flatMap(({ id, guid }) => [id, guid ?? []].flat())
 }

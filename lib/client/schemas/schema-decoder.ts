@@ -1,8 +1,8 @@
 /** Decodes keys and values that have a registered schema to JSON text. All tools share this decoder. */
 import type { Clock } from '../../common/deps.ts'
 import { ValueError } from '../../schema/errors.ts'
-import { JsonOutput, type TypedString } from '../../schema/json-output.ts'
-import type { Schema } from '../../schema/types.ts'
+import { JsonOutput } from '../../schema/json-output.ts'
+import type { Reading, Schema } from '../../schema/types.ts'
 import type { ConsumedRecord } from '../consumer/fetched-batches.ts'
 import { parseSource, type RegistryClient } from './registry-client.ts'
 import { type Lookup, type OnDenied, schemaIdsOf, SchemaLookups } from './schema-lookups.ts'
@@ -14,6 +14,7 @@ import {
   type RecordPart,
   type SchemaId,
 } from './wire-format.ts'
+import type { TypedScalar } from '../../values/record-value.ts'
 
 /**
  * The output limit of one call is this many bytes of JSON plus a multiple of the input size, because a few bytes of
@@ -28,11 +29,19 @@ export type DecodedPart =
       readonly id: SchemaId
       readonly schema: Schema
       readonly json: Buffer
-      /** The strings in `json` that stand for numbers and times. */
-      readonly typed: readonly TypedString[]
+      /** The scalars in `json` that stand for numbers and times. */
+      readonly typed: readonly TypedScalar[]
+      /** The full name of a Protobuf message. */
+      readonly message: string | undefined
       readonly problem?: undefined
     }
-  | { readonly id: SchemaId; readonly schema?: undefined; readonly json?: undefined; readonly problem: string }
+  | {
+      readonly id: SchemaId
+      readonly schema?: undefined
+      readonly json?: undefined
+      readonly message?: undefined
+      readonly problem: string
+    }
 
 /** A record whose key and value are JSON text if they could be decoded, and otherwise their original bytes. */
 export interface DecodedRecord extends ConsumedRecord {
@@ -64,10 +73,11 @@ export class SchemaDecoder {
     topic: string,
     records: readonly ConsumedRecord[],
     parts: readonly RecordPart[] = ['key', 'value'],
+    reading?: Reading,
   ): Promise<DecodedRecord[]> {
     const schemas: RecordSchemas<Schema> = {}
     for (const part of parts) schemas[part] = await this.#lookups.forRecords(records, part, `${topic}-${part}`)
-    return decodeRecords(records, schemas)
+    return decodeRecords(records, schemas, reading)
   }
 
   /** Returns the uncached schema ids that the records refer to. `subject` selects the context of the ids. */
@@ -86,18 +96,22 @@ export class SchemaDecoder {
   }
 
   /** Decodes a key or a value synchronously, using loaded schemas. Returns undefined if it has no schema id. */
-  decodeLoaded(record: RecordBytes, part: RecordPart, subject: string): DecodedPart | undefined {
-    return decodePart(record, part, (id) => this.#lookups.last(id, subject), { bytes: 0 })
+  decodeLoaded(record: RecordBytes, part: RecordPart, subject: string, reading?: Reading): DecodedPart | undefined {
+    return decodePart(record, part, (id) => this.#lookups.last(id, subject), { bytes: 0 }, reading)
   }
 }
 
-/** Decodes records with schemas that have been looked up. */
-export function decodeRecords(records: readonly ConsumedRecord[], schemas: RecordSchemas<Schema>): DecodedRecord[] {
+/** Decodes records with schemas that have been looked up. `reading` applies to the values. */
+export function decodeRecords(
+  records: readonly ConsumedRecord[],
+  schemas: RecordSchemas<Schema>,
+  reading?: Reading,
+): DecodedRecord[] {
   const budget = { bytes: baseOutputBytes }
   const [keySchema, valueSchema] = [schemas.key, schemas.value].map((all) => all && ((id: SchemaId) => all.get(id)))
   return records.map((raw) => {
     const decodedKey = keySchema && decodePart(raw, 'key', keySchema, budget)
-    const decodedValue = valueSchema && decodePart(raw, 'value', valueSchema, budget)
+    const decodedValue = valueSchema && decodePart(raw, 'value', valueSchema, budget, reading)
     const { offset, timestamp, headers } = raw
     const [key, value] = [decodedKey?.json ?? raw.key, decodedValue?.json ?? raw.value]
     return { offset, timestamp, headers, key, value, raw, decodedKey, decodedValue }
@@ -109,6 +123,7 @@ function decodePart(
   part: RecordPart,
   lookUp: (id: SchemaId) => Lookup<Schema> | undefined,
   budget: { bytes: number },
+  reading?: Reading,
 ): DecodedPart | undefined {
   const bytes = framedPart(record, part)
   const id = partSchemaId(record, part, bytes)
@@ -118,9 +133,9 @@ function decodePart(
   if (budget.bytes < 0)
     return { id, problem: `The records of this batch are too large when decoded with schema ${id}.` }
   try {
-    lookup.schema.decode(bytes, payloadStart(id), output)
+    lookup.schema.decode(bytes, payloadStart(id), output, reading)
     budget.bytes += maxExpansion * bytes.length - output.length
-    return { id, schema: lookup.schema, typed: output.typed, json: output.take() }
+    return { id, schema: lookup.schema, typed: output.typed, message: output.message, json: output.take() }
   } catch (error) {
     budget.bytes -= output.length
     output.discard()

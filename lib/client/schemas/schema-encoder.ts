@@ -1,7 +1,7 @@
 /** Encodes JSON values with a registered schema, in Confluent's wire format. All tools share this encoder. */
-import { type Json, parseExactJson } from '../../schema/json.ts'
+import { type Json, parseExactJson } from '../../values/json-tree.ts'
 import { ValueError } from '../../schema/errors.ts'
-import type { Schema } from '../../schema/types.ts'
+import type { FieldForm, OnDoubt, Schema } from '../../schema/types.ts'
 import type { RegistryClient, SchemaJson } from './registry-client.ts'
 import { withPrefix } from './wire-format.ts'
 
@@ -18,11 +18,31 @@ export interface SchemaChoice {
   readonly message?: string | undefined
 }
 
+/** Receives the warnings of an encoder, which reports each kind once. Without it, no number is rounded. */
+export type EncoderWarning = (text: string) => void
+
+/** The kinds of doubt that an encoder has reported. */
+export class Doubts {
+  readonly #reported = new Set<string>()
+
+  /** Returns a callback that passes only new kinds on. */
+  reportTo(warn: EncoderWarning | undefined): OnDoubt | undefined {
+    return (
+      warn &&
+      ((kind, text) => {
+        if (!this.#reported.has(kind)) warn(text)
+        this.#reported.add(kind)
+      })
+    )
+  }
+}
+
 /** An encoder for one schema. */
 export class SchemaEncoder {
   readonly id: number
   readonly schema: Schema
   readonly #message: string | undefined
+  readonly #doubts = new Doubts()
 
   constructor(id: number, schema: Schema, message?: string) {
     this.id = id
@@ -30,15 +50,19 @@ export class SchemaEncoder {
     this.#message = message
   }
 
-  /** Encodes a value. Throws ValueError. */
-  encode(value: Json): Buffer {
-    return withPrefix(this.id, this.schema.encode(value, this.#message))
+  /** Encodes a value. `message` applies if the encoder has no Protobuf message of its own. Throws ValueError. */
+  encode(value: Json, warn?: EncoderWarning, message?: string): Buffer {
+    return withPrefix(this.id, this.schema.encode(value, this.#message ?? message, this.#doubts.reportTo(warn)))
+  }
+
+  formsOf(field: string): readonly FieldForm[] | undefined {
+    return this.schema.formsOf(field, this.#message)
   }
 
   /** Encodes JSON text. If the schema is a string, as with many keys, the text needs no quotes. Throws ValueError. */
-  encodeText(text: string): Buffer {
+  encodeText(text: string, warn?: EncoderWarning): Buffer {
     try {
-      return this.encode(parseExactJson(text))
+      return this.encode(parseExactJson(text), warn)
     } catch (error) {
       if (!(error instanceof SyntaxError || error instanceof ValueError)) throw error
       try {

@@ -12,6 +12,8 @@ export interface SchemaReader {
   load(records: readonly RecordBytes[], part: RecordPart): Promise<void> | undefined
   /** Decodes a key or value that is not null. Its schema id may be in a record header. */
   decode(record: RecordBytes, part: RecordPart): unknown
+  /** The reader's schema as a word, which a stream program commits with its offsets and restores when it starts. */
+  readonly pin?: { current(): string | undefined; restore(pins: readonly string[]): void }
 }
 
 /** The key of a codec's reader. It is a global symbol, because `samsa stream run` has its own copy of this module. */

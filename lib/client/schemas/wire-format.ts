@@ -3,6 +3,7 @@
  * before the payload, or is the value of a record header. Protobuf's message indexes follow the prefix.
  */
 import type { ConsumedRecord } from '../consumer/fetched-batches.ts'
+import { schemaHeaders } from '../../values/headers.ts'
 
 /** The part of a record that has a schema. */
 export type RecordPart = 'key' | 'value'
@@ -13,7 +14,6 @@ export type RecordBytes = Pick<ConsumedRecord, RecordPart | 'headers'>
 /** A schema's id, or its GUID. */
 export type SchemaId = number | string
 
-const headerNames = { key: '__key_schema_id', value: '__value_schema_id' } as const
 const idPrefixBytes = 5
 const guidPrefixBytes = 17
 
@@ -21,7 +21,7 @@ const guidPrefixBytes = 17
 export function framedPart(record: RecordBytes, part: RecordPart): Buffer | null {
   const bytes = record[part]
   if (bytes === null || record.headers.length === 0) return bytes
-  const prefix = record.headers.findLast(({ key }) => key === headerNames[part])?.value ?? null
+  const prefix = record.headers.findLast(({ key }) => key === schemaHeaders[part])?.value ?? null
   return prefix === null || schemaIdOf(prefix, 'header') === undefined ? bytes : Buffer.concat([prefix, bytes])
 }
 
@@ -46,7 +46,7 @@ export function namesSchema({ key, value, headers }: RecordBytes): boolean {
   return (
     (value !== null && schemaIdOf(value, 'payload') !== undefined) ||
     (key !== null && schemaIdOf(key, 'payload') !== undefined) ||
-    headers.some((header) => header.key === headerNames.key || header.key === headerNames.value)
+    headers.some((header) => header.key === schemaHeaders.key || header.key === schemaHeaders.value)
   )
 }
 

@@ -1,5 +1,5 @@
 /** The metadata and rules of a schema, which Confluent calls its data contract. */
-import { formatExactJson, jsonOfValue, withSortedKeys } from '../../schema/json.ts'
+import { formatExactJson, jsonOfValue, withSortedKeys } from '../../values/json-tree.ts'
 import type { Attributes, SchemaContent } from './records.ts'
 
 /** A schema's metadata and rules. */

@@ -1,6 +1,6 @@
 /** The registry's contents, which are built only by applying the records of `_schemas` in order. */
 import { createHash } from 'node:crypto'
-import { formatExactJson, jsonOfValue, withSortedKeys } from '../../schema/json.ts'
+import { formatExactJson, jsonOfValue, withSortedKeys } from '../../values/json-tree.ts'
 import {
   type Attributes,
   changeOf,

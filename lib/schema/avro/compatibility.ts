@@ -3,24 +3,8 @@ import { firstFindings, harmful, incompatible, isError } from '../findings.ts'
 import { PairComparisons } from '../limits.ts'
 import type { Comparison, Finding } from '../types.ts'
 import { logicalTypeOf } from './logical-types.ts'
-import {
-  type AvroType,
-  type EnumType,
-  type NamedType,
-  type RecordType,
-  shortName,
-  typeName,
-  type UnionType,
-} from './types.ts'
-
-/** The types that can read each of the writer's types, besides that type itself. */
-const promotions: Partial<Record<AvroType['kind'], readonly AvroType['kind'][]>> = {
-  int: ['long', 'float', 'double'],
-  long: ['float', 'double'],
-  float: ['double'],
-  string: ['bytes'],
-  bytes: ['string'],
-}
+import { type AvroType, type EnumType, type NamedType, type RecordType, typeName, type UnionType } from './types.ts'
+import { namesMatch, promotions, readersAmong } from './resolution.ts'
 
 /** Returns the reasons why `reader` cannot read data of `writer`, and warnings. Throws SchemaError. */
 export function compareAvro(reader: AvroType, writer: AvroType, comparison: Comparison): Finding[] {
@@ -63,11 +47,7 @@ class AvroComparison {
   }
 
   #readerUnion(reader: UnionType, writer: AvroType, path: string): readonly Finding[] {
-    const isSame = (branch: AvroType): boolean =>
-      branch.kind === writer.kind && (!('name' in branch && 'name' in writer) || namesMatch(branch, writer))
-    const same = reader.branches.filter(isSame)
-    const promoted = reader.branches.filter(({ kind }) => promotions[writer.kind]?.includes(kind) === true)
-    const results = [...same, ...promoted].map((branch) => this.types(branch, writer, path))
+    const results = readersAmong(reader.branches, writer).map((branch) => this.types(branch, writer, path))
     const fitting = results.find((findings) => !findings.some(isError))
     return fitting ?? results[0] ?? [this.#typeMismatch(reader.branches.map(typeName).join(' or '), writer, path)]
   }
@@ -134,10 +114,6 @@ class AvroComparison {
       ),
     ]
   }
-}
-
-function namesMatch(reader: NamedType, writer: NamedType): boolean {
-  return shortName(reader.name) === shortName(writer.name) || reader.aliases.includes(writer.name)
 }
 
 /** Describes how a logical type interprets the underlying value. */

@@ -1,12 +1,21 @@
 /** Decodes Avro's binary encoding to JSON text. A schema becomes a tree of closures, and is never compiled to code. */
-import { decimalText } from '../decimal.ts'
-import { type Fragment, fragmentOf, type JsonOutput } from '../json-output.ts'
-import { maxNesting } from '../limits.ts'
+import { decimalText } from '../../values/decimal.ts'
+import { type Fragment, fragmentOf, JsonOutput } from '../json-output.ts'
+import { maxNesting } from '../../values/json-tree.ts'
 import { ValueError } from '../errors.ts'
-import { shortestFloat } from '../scalars.ts'
-import { isAmbiguous, logicalTypeOf } from './logical-types.ts'
+import { shortestFloat } from '../../values/scalars.ts'
+import { countTypeOf, isAmbiguous, logicalTypeOf } from './logical-types.ts'
 import { timeWriter } from './times.ts'
-import { type AvroType, type CollectionType, type RecordType, typeName, type UnionType } from './types.ts'
+import {
+  type AvroType,
+  type CollectionType,
+  type EnumType,
+  type RecordField,
+  type RecordType,
+  typeName,
+} from './types.ts'
+import { matchFields, readersAmong } from './resolution.ts'
+import { AvroEncoder } from './encode.ts'
 
 /** The number of records and collection items that a value may contain, in addition to four per byte of input. */
 const maxEmptyItems = 100_000
@@ -76,11 +85,24 @@ function truncated(): ValueError {
 }
 
 type Decode = (input: AvroInput, output: JsonOutput) => void
-type RecordDecoders = Map<RecordType, Decode>
+
+/** The state of compiling one decoder. */
+interface Compilation {
+  /** The decoders of records, by the writer's type and the reader's type. */
+  readonly records: Map<RecordType, Map<RecordType, Decode>>
+  readonly keepsWritten: boolean
+}
+
+/** Receives the fields that a reader does not have. */
+const discarded = new JsonOutput()
 
 /** Returns a function that appends the value at `start` to `output`. That function throws ValueError. */
-export function avroDecoder(type: AvroType): (bytes: Buffer, start: number, output: JsonOutput) => void {
-  const decode = decoderOf(type, new Map())
+export function avroDecoder(
+  type: AvroType,
+  reader = type,
+  keepsWritten = false,
+): (bytes: Buffer, start: number, output: JsonOutput) => void {
+  const decode = decoderOf(type, reader, { records: new Map(), keepsWritten })
   return (bytes, start, output) => {
     const input = new AvroInput(bytes, start)
     decode(input, output)
@@ -93,7 +115,27 @@ const decodeString: Decode = (input, output) => {
   output.string(input.bytes, start, input.at)
 }
 
-function decoderOf(type: AvroType, records: RecordDecoders): Decode {
+/** Returns the decoder from a writer's type to a reader's type. `fallback` is used if the reader cannot read it. */
+function decoderOf(type: AvroType, reader: AvroType, compilation: Compilation, fallback = type): Decode {
+  if (type.kind === 'union') {
+    const isWrapped = reader === type && isAmbiguous(type)
+    const branches = type.branches.map((branch) => {
+      if (reader !== type) return decoderOf(branch, reader, compilation, type)
+      const decode = matchedDecoder(branch, branch, compilation)
+      return isWrapped ? wrapped(branch, decode) : decode
+    })
+    return (input, output) => select(branches, input, 'A union')(input, output)
+  }
+  const [match] = readersAmong(reader.kind === 'union' ? reader.branches : [reader], type)
+  if (match === undefined) return decoderOf(type, fallback, compilation)
+  const decode = matchedDecoder(type, match, compilation)
+  return reader.kind === 'union' && isAmbiguous(reader) ? wrapped(match, decode) : decode
+}
+
+function matchedDecoder(type: AvroType, reader: AvroType, compilation: Compilation): Decode {
+  // A reader with another unit or scale would misread the value, so the writer's logical type takes precedence.
+  const meaning = logicalTypeOf(type) === undefined && countTypeOf(type) === undefined ? reader : type
+  const widened = compilation.keepsWritten ? type.kind : meaning.kind
   switch (type.kind) {
     case 'null':
       return (_, output) => output.ascii('null')
@@ -101,27 +143,34 @@ function decoderOf(type: AvroType, records: RecordDecoders): Decode {
       return (input, output) => output.ascii(input.bytes[input.skip(1)] === 0 ? 'false' : 'true')
     case 'int':
     case 'long':
-      return integerDecoder(type)
+      if (widened === 'float') return (input, output) => output.number(shortestFloat(Math.fround(Number(input.long()))))
+      return widened === 'double' ? (input, output) => output.number(Number(input.long())) : integerDecoder(meaning)
     case 'float':
+      if (widened === 'double') return (input, output) => output.number(input.bytes.readFloatLE(input.skip(4)))
       return (input, output) => output.number(shortestFloat(input.bytes.readFloatLE(input.skip(4))))
     case 'double':
       return (input, output) => output.number(input.bytes.readDoubleLE(input.skip(8)))
     case 'string':
-      return decodeString
     case 'bytes':
     case 'fixed':
-      return bytesDecoder(type)
+      return meaning.kind === 'string' ? decodeString : bytesDecoder(type, logicalTypeOf(meaning))
     case 'enum': {
-      const symbols = type.symbols.map((symbol) => fragmentOf(JSON.stringify(symbol)))
+      const { indexes, default: other } = compilation.keepsWritten ? type : (reader as EnumType)
+      const symbols = type.symbols.map((symbol) =>
+        fragmentOf(JSON.stringify(indexes.has(symbol) ? symbol : (other ?? symbol))),
+      )
       return (input, output) => output.fragment(select(symbols, input, 'An enum'))
     }
     case 'array':
     case 'map':
-      return collectionDecoder(type, records)
+      return collectionDecoder(type, decoderOf(type.items, (reader as CollectionType).items, compilation))
     case 'union':
-      return unionDecoder(type, records)
+      return decoderOf(type, reader, compilation)
     case 'record':
-      return records.get(type) ?? recordDecoder(type, records)
+      return (
+        compilation.records.get(type)?.get(reader as RecordType) ??
+        recordDecoder(type, reader as RecordType, compilation)
+      )
   }
 }
 
@@ -138,15 +187,16 @@ function integerDecoder(type: AvroType): Decode {
     const write = timeWriter(logical)
     return (input, output) => write(input.long(), output)
   }
+  const countType = countTypeOf(type)
   return (input, output) => {
     const value = input.long()
+    if (countType !== undefined) output.mark(countType)
     if (typeof value === 'number') output.integer(value)
     else output.ascii(String(value))
   }
 }
 
-function bytesDecoder(type: AvroType): Decode {
-  const logical = logicalTypeOf(type)
+function bytesDecoder(type: AvroType, logical: ReturnType<typeof logicalTypeOf>): Decode {
   return (input, output) => {
     const start = input.skip(type.kind === 'fixed' ? type.size : Number(input.long()))
     const bytes = input.bytes.subarray(start, input.at)
@@ -160,8 +210,7 @@ function bytesDecoder(type: AvroType): Decode {
   }
 }
 
-function collectionDecoder(type: CollectionType, records: RecordDecoders): Decode {
-  const decodeItem = decoderOf(type.items, records)
+function collectionDecoder(type: CollectionType, decodeItem: Decode): Decode {
   const isMap = type.kind === 'map'
   return (input, output) => {
     input.enter()
@@ -186,34 +235,65 @@ function collectionDecoder(type: CollectionType, records: RecordDecoders): Decod
   }
 }
 
-function unionDecoder(type: UnionType, records: RecordDecoders): Decode {
-  const isWrapped = isAmbiguous(type)
-  const branches = type.branches.map((branch): Decode => {
-    const decode = decoderOf(branch, records)
-    if (!isWrapped || branch.kind === 'null') return decode
-    const prefix = fragmentOf(`{${JSON.stringify(typeName(branch))}:`)
-    return (input, output) => {
-      input.enter()
-      output.fragment(prefix)
-      decode(input, output)
-      output.byte(0x7d)
-      input.depth--
-    }
-  })
-  return (input, output) => select(branches, input, 'A union')(input, output)
+function wrapped(branch: AvroType, decode: Decode): Decode {
+  if (branch.kind === 'null') return decode
+  const prefix = fragmentOf(`{${JSON.stringify(typeName(branch))}:`)
+  return (input, output) => {
+    input.enter()
+    output.fragment(prefix)
+    decode(input, output)
+    output.byte(0x7d)
+    input.depth--
+  }
 }
 
-function recordDecoder(type: RecordType, records: RecordDecoders): Decode {
+interface FieldDecoder {
+  readonly prefix: Fragment
+  readonly decode: Decode
+}
+
+/** Returns the decoders of the written fields, followed by those that write the reader's defaults. */
+function fieldDecoders(type: RecordType, reader: RecordType, compilation: Compilation): readonly FieldDecoder[] {
+  const matches = matchFields(reader, type)
+  const matched = new Set(matches.values())
+  let count = 0
+  const prefixOf = (name: string): Fragment => fragmentOf(`${count++ === 0 ? '{' : ','}${JSON.stringify(name)}:`)
+  const fields = type.fields.map((field): FieldDecoder => {
+    const read = matches.get(field) ?? field
+    const decode = decoderOf(field.type, read.type, compilation)
+    if (matches.has(field) || compilation.keepsWritten) return { prefix: prefixOf(read.name), decode }
+    const skip: Decode = (input) => {
+      discarded.discard()
+      decode(input, discarded)
+    }
+    return { prefix: fragmentOf(''), decode: skip }
+  })
+  for (const field of reader.fields) {
+    const bytes = matched.has(field) ? undefined : encodedDefault(field)
+    if (bytes === undefined) continue
+    const decode = decoderOf(field.type, field.type, compilation)
+    fields.push({ prefix: prefixOf(field.name), decode: (_, output) => decode(new AvroInput(bytes, 0), output) })
+  }
+  return count > 0 ? fields : [...fields, { prefix: fragmentOf('{'), decode: () => undefined }]
+}
+
+/** Returns undefined if a field has no default, or an invalid one, which other registries accept. */
+function encodedDefault(field: RecordField): Buffer | undefined {
+  try {
+    return field.default === undefined ? undefined : new AvroEncoder().encode(field.type, field.default, 'default')
+  } catch (error) {
+    if (!(error instanceof ValueError)) throw error
+    return undefined
+  }
+}
+
+function recordDecoder(type: RecordType, reader: RecordType, compilation: Compilation): Decode {
   // The fields are prepared on first use, because a long chain of named types would otherwise overflow the stack.
-  let fields: readonly { readonly prefix: Fragment; readonly decode: Decode }[] | undefined
+  let fields: readonly FieldDecoder[] | undefined
   const decode: Decode = (input, output) => {
-    fields ??= type.fields.map((field, index) => ({
-      prefix: fragmentOf(`${index === 0 ? '{' : ','}${JSON.stringify(field.name)}:`),
-      decode: decoderOf(field.type, records),
-    }))
+    fields ??= fieldDecoders(type, reader, compilation)
     input.enter()
     input.countItems(1)
-    if (fields.length === 0) output.byte(0x7b)
     for (const field of fields) {
       output.fragment(field.prefix)
       field.decode(input, output)
@@ -221,6 +301,7 @@ function recordDecoder(type: RecordType, records: RecordDecoders): Decode {
     output.byte(0x7d)
     input.depth--
   }
-  records.set(type, decode)
+  const { records } = compilation
+  records.set(type, (records.get(type) ?? new Map<RecordType, Decode>()).set(reader, decode))
   return decode
 }

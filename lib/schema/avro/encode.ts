@@ -1,12 +1,13 @@
 /** Encodes JSON values in Avro's binary encoding. It accepts the decoder's output, and unions with branch names. */
-import { parseDecimal, rescale, twosComplement } from '../decimal.ts'
-import { isArray, isObject, type Json, JsonNumber, quoteJson } from '../json.ts'
-import { maxNesting } from '../limits.ts'
+import { parseDecimal, rescale, twosComplement } from '../../values/decimal.ts'
+import { isArray, isObject, type Json, maxNesting, quoteJson, TypedText } from '../../values/json-tree.ts'
+import { JsonNumber } from '../../values/json.ts'
 import { ValueError } from '../errors.ts'
-import { holdsDigits, isUnicode, parseBase64 } from '../scalars.ts'
+import { holdsDigits, isSpecialFloat, isUnicode, parseBase64 } from '../../values/scalars.ts'
 import { type DecimalType, isAmbiguous, type JsonKind, jsonKindOf, logicalTypeOf } from './logical-types.ts'
 import { parseAvroTime } from './times.ts'
 import { type AvroType, type CollectionType, type RecordType, shortName, typeName, type UnionType } from './types.ts'
+import type { OnDoubt } from '../types.ts'
 
 /** Bounds the work for one value. Nested unions can make the search for matching branches exponential. */
 const maxSteps = 2_000_000
@@ -46,21 +47,33 @@ export class AvroEncoder {
   #at = 0
   #steps = 0
   #depth = 0
+  #mayRound = false
+  /** Whether a float or a double could not hold a number. */
+  #isInexact = false
 
-  /** Encodes a value of the given type. Throws ValueError. */
-  encode(type: AvroType, value: Json, notation: Notation = 'value'): Buffer {
+  /** Encodes a value. Numbers are rounded only if no choice of union branches holds them. Throws ValueError. */
+  encode(type: AvroType, value: Json, notation: Notation = 'value', onDoubt?: OnDoubt): Buffer {
     const start = this.#at
     const mismatch = this.#write(type, value, notation)
     if (mismatch === undefined) return this.#bytes.subarray(start, this.#at)
     const path = mismatch.path.reverse().join('').replace(/^\./, '')
-    throw new ValueError(`${path === '' ? 'The value' : `Field "${path}"`} ${mismatch.describe()}.`)
+    const subject = path === '' ? 'The value' : `Field "${path}"`
+    if (!this.#isInexact || onDoubt === undefined) throw new ValueError(`${subject} ${mismatch.describe()}.`)
+    this.#mayRound = true
+    const bytes = this.encode(type, value, notation)
+    onDoubt('rounded', `${subject} was rounded to the precision of its floating-point type.`)
+    return bytes
   }
 
   #write(type: AvroType, value: Json, notation: Notation): Outcome {
     if (++this.#steps > maxSteps || this.#depth > 2 * maxNesting)
       throw new ValueError(`The value is nested too deeply, or needs more than ${maxSteps} steps to encode.`)
     this.#depth++
-    const outcome = this.#writeByKind(type, value, notation)
+    const outcome = this.#writeByKind(
+      type,
+      value instanceof TypedText && type.kind !== 'union' ? value.text : value,
+      notation,
+    )
     this.#depth--
     return outcome
   }
@@ -117,13 +130,15 @@ export class AvroEncoder {
   }
 
   #float(kind: 'float' | 'double', value: Json, notation: Notation): Outcome {
-    const isSpecial = value === 'NaN' || value === 'Infinity' || value === '-Infinity'
+    const isSpecial = isSpecialFloat(value)
     if (!(value instanceof JsonNumber) && !isSpecial) return expected('a number', value)
     const number = Number(value instanceof JsonNumber ? value.text : value)
     if (!isSpecial && !Number.isFinite(kind === 'float' ? Math.fround(number) : number))
       return expected(`within the range of a ${kind}`, value)
-    if (value instanceof JsonNumber && notation === 'value' && !holdsDigits(kind, value.text))
+    if (value instanceof JsonNumber && notation === 'value' && !this.#mayRound && !holdsDigits(kind, value.text)) {
+      this.#isInexact = true
       return expected(`a number that a ${kind} holds without rounding`, value)
+    }
     const start = this.#reserve(kind === 'float' ? 4 : 8)
     if (kind === 'float') this.#bytes.writeFloatLE(number, start)
     else this.#bytes.writeDoubleLE(number, start)
@@ -179,6 +194,7 @@ export class AvroEncoder {
   #union(type: UnionType, value: Json, notation: Notation): Outcome {
     const start = this.#at
     const candidates = candidatesOf(type, value)
+    if (this.#mayRound) candidates.sort((a, b) => lossOf(...a) - lossOf(...b))
     this.#steps += type.branches.length
     let first: Outcome
     for (const [branch, content] of candidates) {
@@ -242,10 +258,12 @@ export class AvroEncoder {
 function candidatesOf(type: UnionType, value: Json): (readonly [AvroType, Json])[] {
   const kind = kindOfValue(value)
   // Many ordinary words are valid base64, so text becomes bytes only if no other branch takes it.
-  const rank = (branch: AvroType): number =>
-    jsonKindOf(branch) !== kind
-      ? 2
-      : Number((branch.kind === 'bytes' || branch.kind === 'fixed') && logicalTypeOf(branch) === undefined)
+  const rank = (branch: AvroType): number => {
+    const logical = logicalTypeOf(branch)
+    const isBytes = (branch.kind === 'bytes' || branch.kind === 'fixed') && logical === undefined
+    if (value instanceof TypedText && (value.kind === 'bytes' ? isBytes : logical !== undefined)) return -1
+    return jsonKindOf(branch) === kind ? Number(isBytes) : 2
+  }
   const bare = type.branches.toSorted((a, b) => rank(a) - rank(b)).map((branch) => [branch, value] as const)
   const [[name, content] = []] = isObject(value) && value.size === 1 ? value : []
   const named =
@@ -256,7 +274,15 @@ function candidatesOf(type: UnionType, value: Json): (readonly [AvroType, Json])
   return isAmbiguous(type) || !hasObjects ? [[named, content], ...bare] : [...bare, [named, content]]
 }
 
+/** Ranks a branch by the digits that it would drop: none, those beyond a double, or those beyond a float. */
+function lossOf({ kind }: AvroType, value: Json): number {
+  if (!(value instanceof JsonNumber) || (kind !== 'float' && kind !== 'double') || holdsDigits(kind, value.text))
+    return 0
+  return kind === 'double' ? 1 : 2
+}
+
 function kindOfValue(value: Json): JsonKind {
+  if (value instanceof TypedText) return 'string'
   if (value === null) return 'null'
   if (value instanceof JsonNumber) return 'number'
   if (typeof value === 'object') return isArray(value) ? 'array' : 'object'

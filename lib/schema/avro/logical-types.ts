@@ -1,7 +1,8 @@
 /** Avro's logical types, and the JSON form that Samsa gives to Avro values. */
-import { maxDecimalDigits } from '../decimal.ts'
-import { JsonNumber } from '../json.ts'
+import { maxDecimalDigits } from '../../values/decimal.ts'
+import { JsonNumber } from '../../values/json.ts'
 import type { AvroType, UnionType } from './types.ts'
+import { logicalTypeNames } from '../../values/types.ts'
 
 export interface DecimalType {
   readonly kind: 'decimal'
@@ -38,6 +39,12 @@ export function logicalTypeOf(type: AvroType): DecimalType | TimeType | undefine
   })
   const isValid = precision > 0 && precision <= maxDecimalDigits && scale <= precision
   return isValid && (type.kind === 'bytes' || type.kind === 'fixed') ? { kind: 'decimal', precision, scale } : undefined
+}
+
+/** Returns the declared type of an integer that Debezium has annotated as a time. Its JSON form is a number. */
+export function countTypeOf(type: AvroType): string | undefined {
+  const name = type.kind === 'int' || type.kind === 'long' ? type.properties.get('connect.name') : undefined
+  return typeof name === 'string' ? logicalTypeNames.get(name) : undefined
 }
 
 export type JsonKind = 'null' | 'boolean' | 'number' | 'string' | 'array' | 'object'

@@ -1,5 +1,6 @@
 /** Parses the JSON of an Avro schema into types. */
-import { isArray, isObject, type Json, JsonNumber, type JsonObject, quoteJson } from '../json.ts'
+import { isArray, isObject, type Json, type JsonObject, quoteJson } from '../../values/json-tree.ts'
+import { JsonNumber } from '../../values/json.ts'
 import { maxNameLength } from '../limits.ts'
 import { SchemaError } from '../errors.ts'
 import {

@@ -2,7 +2,8 @@
  * Prints Avro types as canonical JSON. Unlike Avro's Parsing Canonical Form, it keeps docs, defaults, aliases and
  * properties. Attributes are in the order that Avro's Java library uses, so that other registries store the same text.
  */
-import { type Json, JsonNumber, type JsonObject, withSortedKeys } from '../json.ts'
+import { type Json, type JsonObject, withSortedKeys } from '../../values/json-tree.ts'
+import { JsonNumber } from '../../values/json.ts'
 import type { TypesByName } from './parse.ts'
 import { type AvroType, type NamedType, namespaceOf, type RecordField, shortName } from './types.ts'
 

@@ -1,15 +1,16 @@
 /** Avro schemas. */
 import { messageOf } from '../../common/errors.ts'
-import { formatExactJson, type Json, parseExactJson } from '../json.ts'
+import { formatExactJson, type Json, parseExactJson } from '../../values/json-tree.ts'
 import type { JsonOutput } from '../json-output.ts'
 import { SchemaError, ValueError } from '../errors.ts'
-import type { Comparison, Finding, Schema, SchemaImport, TextForm } from '../types.ts'
+import type { Comparison, FieldForm, Finding, OnDoubt, Reading, Schema, SchemaImport, TextForm } from '../types.ts'
 import { compareAvro } from './compatibility.ts'
 import { avroDecoder } from './decode.ts'
 import { AvroEncoder } from './encode.ts'
 import { parseAvroTypes, requireIdentifiers, type TypesByName } from './parse.ts'
 import { avroJson } from './print.ts'
 import { type AvroType, shortName } from './types.ts'
+import { jsonKindOf, logicalTypeOf } from './logical-types.ts'
 
 /** A parsed Avro schema. The constructor throws SchemaError. */
 export class AvroSchema implements Schema {
@@ -19,6 +20,7 @@ export class AvroSchema implements Schema {
   /** The named types of this schema and of all schemas that it refers to. */
   readonly #visible: TypesByName
   #decode: Schema['decode'] | undefined
+  readonly #resolvers = new WeakMap<Reading, Schema['decode']>()
 
   constructor(text: string, imports: readonly SchemaImport[]) {
     const imported = new Map(imports.flatMap(({ schema }) => [...(schema as AvroSchema).#visible]))
@@ -61,15 +63,27 @@ export class AvroSchema implements Schema {
     return compareAvro(this.root, (writer as AvroSchema).root, comparison)
   }
 
-  decode(bytes: Buffer, start: number, output: JsonOutput): void {
+  decode(bytes: Buffer, start: number, output: JsonOutput, reading?: Reading): void {
     // Confluent's serializers write a value of the schema "bytes" without its length.
     if (this.#isPlainBytes) return output.text(`"${bytes.toString('base64', start)}"`)
-    this.#decode ??= avroDecoder(this.root)
-    this.#decode(bytes, start, output)
+    if (!(reading?.schema instanceof AvroSchema)) return (this.#decode ??= avroDecoder(this.root))(bytes, start, output)
+    let resolve = this.#resolvers.get(reading)
+    if (resolve === undefined)
+      this.#resolvers.set(reading, (resolve = avroDecoder(this.root, reading.schema.root, reading.keepsWritten)))
+    resolve(bytes, start, output)
   }
 
-  encode(value: Json): Buffer {
-    const encoded = new AvroEncoder().encode(this.root, value)
+  formsOf(field: string): readonly FieldForm[] | undefined {
+    const type = this.root.kind === 'record' ? this.root.fields.find(({ name }) => name === field)?.type : undefined
+    return (type?.kind === 'union' ? type.branches : type && [type])?.flatMap((branch): FieldForm | FieldForm[] => {
+      const logical = logicalTypeOf(branch)
+      if (logical !== undefined) return logical.kind === 'date' ? 'date' : ['formatted', 'number']
+      return branch.kind === 'enum' || branch.kind === 'fixed' ? 'formatted' : jsonKindOf(branch)
+    })
+  }
+
+  encode(value: Json, _?: string, onDoubt?: OnDoubt): Buffer {
+    const encoded = new AvroEncoder().encode(this.root, value, 'value', onDoubt)
     return this.#isPlainBytes ? encoded.subarray(encoded.findIndex((byte) => byte < 0x80) + 1) : encoded
   }
 

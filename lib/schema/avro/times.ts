@@ -1,6 +1,7 @@
 /** Converts Avro's dates, times and timestamps to and from ISO 8601 text, without rounding. */
 import { fragmentOf, type JsonOutput } from '../json-output.ts'
 import type { TimeType } from './logical-types.ts'
+import { isCalendarDay } from '../../common/time-text.ts'
 
 const secondsPerDay = 86_400
 /** The range of days for the years 0000 to 9999. Days outside this range are written as numbers. */
@@ -55,8 +56,7 @@ export function parseAvroTime(text: string, { kind, digits }: TimeType): bigint 
   if (match === null) return undefined
   const [, date = '', hours = '0', minutes = '0', seconds = '0', fraction = '', zone = 'Z'] = match
   const midnightMs = Date.parse(date)
-  // Date.parse accepts February 30.
-  if (Number.isNaN(midnightMs) || !new Date(midnightMs).toISOString().startsWith(date)) return undefined
+  if (!isCalendarDay(date)) return undefined
   const zoneMinutes = zone.length === 1 ? 0 : Number(zone.slice(1, 3)) * 60 + Number(zone.slice(-2))
   if (/[1-9]/.test(fraction.slice(digits)) || (zoneMinutes !== 0 && kind !== 'timestamp')) return undefined
   const minuteOfDay = Number(hours) * 60 + Number(minutes) + (zone.startsWith('-') ? zoneMinutes : -zoneMinutes)

@@ -1,5 +1,5 @@
 /** The types of a parsed Avro schema. */
-import type { Json, JsonObject } from '../json.ts'
+import type { Json, JsonObject } from '../../values/json-tree.ts'
 
 export const primitiveKinds = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string'] as const
 

@@ -1,5 +1,6 @@
 /** Checks that the keywords of a JSON Schema have values of the right kind. */
-import { isArray, isObject, type Json, JsonNumber, quoteJson } from '../json.ts'
+import { isArray, isObject, type Json, quoteJson } from '../../values/json-tree.ts'
+import { JsonNumber } from '../../values/json.ts'
 import { SchemaError } from '../errors.ts'
 import { unicodePattern } from './patterns.ts'
 

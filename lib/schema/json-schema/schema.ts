@@ -2,17 +2,27 @@
 import { isUtf8 } from 'node:buffer'
 import { type OutputUnit, type SchemaDraft, validate } from '@cfworker/json-schema'
 import { messageOf } from '../../common/errors.ts'
-import { formatExactJson, isObject, type Json, parseExactJson, withSortedKeys } from '../json.ts'
+import { formatExactJson, isObject, type Json, parseExactJson, withSortedKeys } from '../../values/json-tree.ts'
 import type { JsonOutput } from '../json-output.ts'
 import { timeLimitMs, withinTimeLimit } from '../time-limit.ts'
 import { SchemaError, ValueError } from '../errors.ts'
-import type { Comparison, Finding, Schema, SchemaImport, TextForm } from '../types.ts'
+import type { Comparison, FieldForm, Finding, Schema, SchemaImport, TextForm } from '../types.ts'
 import { compareJsonSchemas } from './compatibility.ts'
-import { loadDocument, type SchemaDocument, type SchemaSource } from './document.ts'
+import {
+  type Keywords,
+  loadDocument,
+  type SchemaDocument,
+  type SchemaSource,
+  type Subschema,
+  targetOf,
+} from './document.ts'
 import { checkIndexSize, checkKeywords } from './keywords.ts'
 
 /** The keywords with which validation can take longer than one pass over the value. */
 const slowKeywords = /"(?:pattern|patternProperties|format|uniqueItems|\$ref|\$recursiveRef)":/
+
+/** The number of references and alternatives that are followed to find the type of a property. */
+const maxVariantDepth = 3
 
 /** A parsed JSON Schema. The constructor throws SchemaError. */
 export class JsonSchema implements Schema {
@@ -65,6 +75,23 @@ export class JsonSchema implements Schema {
     } catch (error) {
       throw new ValueError(`The value is not valid JSON: ${messageOf(error)}.`)
     }
+  }
+
+  formsOf(field: string): readonly FieldForm[] | undefined {
+    const { root, lookup } = this.document
+    const variantsOf = (schema: Subschema | undefined, depth: number): readonly Keywords[] => {
+      if (typeof schema !== 'object' || depth > maxVariantDepth) return []
+      const parts =
+        schema.$ref === undefined ? (schema.oneOf ?? schema.anyOf ?? schema.allOf) : [targetOf(schema, lookup)]
+      return [schema, ...(parts ?? []).flatMap((part) => variantsOf(part, depth + 1))]
+    }
+    const variants = variantsOf(root, 0).flatMap(({ properties }) => variantsOf(properties?.[field], 0))
+    const forms = variants.flatMap(({ type = [], format, enum: choices }) =>
+      [type]
+        .flat()
+        .map((name) => (name === 'integer' ? 'number' : name === 'string' && (format ?? choices) ? 'formatted' : name)),
+    )
+    return forms.length === 0 ? undefined : forms
   }
 
   encode(value: Json): Buffer {

@@ -114,6 +114,11 @@ function typeOf(field: DescField, form: 'declared' | 'byEncoding'): string {
   return field.fieldKind === 'map' ? `map<${scalar(field.mapKey)}, ${value}>` : value
 }
 
+/** Whether a field can read the values of another. */
+export function hasSameEncoding(reader: DescField, writer: DescField): boolean {
+  return typeOf(reader, 'byEncoding') === typeOf(writer, 'byEncoding')
+}
+
 /** Returns the label that is written in the text, if any. */
 function labelOf(field: DescField): string | undefined {
   if (isRequired(field)) return 'required'

@@ -12,11 +12,12 @@ import {
   toJson,
 } from '@bufbuild/protobuf'
 import { FeatureSet_FieldPresence as Presence } from '@bufbuild/protobuf/wkt'
-import { decimalText } from '../decimal.ts'
+import { decimalText } from '../../values/decimal.ts'
 import { type Fragment, fragmentOf, type JsonOutput } from '../json-output.ts'
-import { shortestFloat } from '../scalars.ts'
+import { shortestFloat } from '../../values/scalars.ts'
 import { decimalMessage, isWrapper } from './known-files.ts'
 import { eachScalar, lastScalar, type Member, type Scalar, splitMessage, type SplitMessage } from './wire.ts'
+import { fieldPairs, type MessageReading } from './resolution.ts'
 
 const maxDepth = 100
 /** The types other than wrappers and `Any` whose JSON form is not an object of their fields. */
@@ -26,8 +27,15 @@ const keys = new WeakMap<Member, Fragment>()
 const entries = new WeakMap<DescField, DescMessage>()
 
 /** Appends a message to `output`. Throws an error if the bytes are corrupt. */
-export function decodeMessage(message: DescMessage, bytes: Uint8Array, registry: Registry, output: JsonOutput): void {
-  new MessageDecoder(registry, output).message(message, [bytes])
+export function decodeMessage(
+  message: DescMessage,
+  bytes: Uint8Array,
+  registry: Registry,
+  output: JsonOutput,
+  reading?: MessageReading,
+): void {
+  output.message = message.typeName
+  new MessageDecoder(registry, output, reading).message(message, [bytes], reading?.message)
 }
 
 function asBuffer(bytes: Uint8Array): Buffer {
@@ -55,18 +63,20 @@ function entryOf(map: DescField & { readonly fieldKind: 'map' }): DescMessage {
 class MessageDecoder {
   readonly #registry: Registry
   readonly #output: JsonOutput
+  readonly #keepsWritten: boolean
   #depth = 0
 
-  constructor(registry: Registry, output: JsonOutput) {
+  constructor(registry: Registry, output: JsonOutput, reading: MessageReading | undefined) {
+    this.#keepsWritten = reading?.keepsWritten ?? true
     this.#registry = registry
     this.#output = output
   }
 
-  message(message: DescMessage, occurrences: readonly Uint8Array[]): void {
+  message(message: DescMessage, occurrences: readonly Uint8Array[], reader = message): void {
     if (++this.#depth > maxDepth) throw new Error(`it is nested more than ${maxDepth} levels deep`)
     const bytes = joined(occurrences)
     const split = splitMessage(message, bytes, this.#registry)
-    if (split.unknown.length > 0 || !this.#special(message, bytes, split)) this.#members(message, split, '{')
+    if (split.unknown.length > 0 || !this.#special(message, bytes, split)) this.#members(message, split, '{', reader)
     this.#depth--
   }
 
@@ -119,10 +129,10 @@ class MessageDecoder {
   }
 
   /** Writes the members of an object and its closing brace. `first` goes before the first member. */
-  #members(message: DescMessage, { members, unknown }: SplitMessage, first: '{' | ','): void {
+  #members(message: DescMessage, { members, unknown }: SplitMessage, first: '{' | ',', reader = message): void {
     const output = this.#output
     let separator: string = first
-    const write = (member: Member): void => {
+    const write = (member: Member, written = member): void => {
       let key = keys.get(member)
       if (key === undefined)
         keys.set(
@@ -132,35 +142,50 @@ class MessageDecoder {
       output.ascii(separator)
       separator = ','
       output.fragment(key)
-      this.#member(member, members.get(member) ?? none)
+      this.#member(member, written, members.get(written) ?? none)
     }
-    for (const field of message.fields) if (field.presence === Presence.IMPLICIT || members.has(field)) write(field)
+    for (const pair of fieldPairs(reader, message)) {
+      const written = pair[1]
+      const field = pair[0] ?? (this.#keepsWritten ? written : undefined)
+      if (field === undefined) continue
+      const isImplicit =
+        field.presence === Presence.IMPLICIT || (this.#keepsWritten && written?.presence === Presence.IMPLICIT)
+      if (isImplicit || (written !== undefined && members.has(written))) write(field, written)
+    }
     for (const member of members.keys()) if (member.kind === 'extension') write(member)
     if (unknown.length > 0) output.text(`${separator}"@unknown":"${Buffer.concat(unknown).toString('base64')}"}`)
     else output.ascii(separator === '{' ? '{}' : '}')
   }
 
-  #member(member: Member, occurrences: readonly Uint8Array[]): void {
-    if (member.fieldKind === 'map') return this.#map(member, occurrences)
-    if (member.fieldKind !== 'list') return this.#singular(member, occurrences)
-    const { message, scalar = ScalarType.INT32 } = member
+  #member(member: Member, written: Member, occurrences: readonly Uint8Array[]): void {
+    if (written.fieldKind === 'map') return this.#map(member, written, occurrences)
+    const isList = member.fieldKind === 'list' || (this.#keepsWritten && written.fieldKind === 'list')
+    if (!isList) return this.#singular(member, written, occurrences)
+    const [{ message }, scalar] = [written, this.#scalarType(member, written)]
     const output = this.#output
     let count = 0
     output.byte(0x5b)
     for (const item of message === undefined ? eachScalar(scalar, occurrences) : occurrences) {
       if (count++ > 0) output.byte(0x2c)
-      if (message === undefined) this.#scalar(scalar, item, member.enum)
-      else this.message(message, [item as Uint8Array])
+      if (message === undefined) this.#scalar(scalar, item, member.enum, written.enum)
+      else this.message(message, [item as Uint8Array], member.message)
     }
     output.byte(0x5d)
   }
 
-  #singular({ message, scalar = ScalarType.INT32, enum: symbols }: Member, occurrences: readonly Uint8Array[]): void {
-    if (message === undefined) this.#scalar(scalar, lastScalar(scalar, occurrences), symbols)
-    else this.message(message, occurrences)
+  /** A reader's narrower integer type would drop digits. */
+  #scalarType({ scalar = ScalarType.INT32 }: Member, written: Member): ScalarType {
+    const isText = scalar === ScalarType.STRING || scalar === ScalarType.BYTES
+    return this.#keepsWritten && !isText ? (written.scalar ?? ScalarType.INT32) : scalar
   }
 
-  #map(field: DescField & { readonly fieldKind: 'map' }, occurrences: readonly Uint8Array[]): void {
+  #singular(member: Member, written: Member, occurrences: readonly Uint8Array[]): void {
+    if (written.message !== undefined) return this.message(written.message, occurrences, member.message)
+    const scalar = this.#scalarType(member, written)
+    this.#scalar(scalar, lastScalar(scalar, occurrences), member.enum, written.enum)
+  }
+
+  #map(member: Member, field: DescField & { readonly fieldKind: 'map' }, occurrences: readonly Uint8Array[]): void {
     const entry = entryOf(field)
     const [keyField, valueField] = entry.fields as [DescField, DescField]
     // The last entry for a key wins.
@@ -173,16 +198,16 @@ class MessageDecoder {
     let separator = '{'
     for (const [key, value] of values) {
       this.#output.text(`${separator}${JSON.stringify(key)}:`)
-      this.#singular(field, value)
+      this.#singular(member, field, value)
       separator = ','
     }
     this.#output.ascii(separator === '{' ? '{}' : '}')
   }
 
-  #scalar(type: ScalarType, value: Scalar, symbols?: DescEnum): void {
+  #scalar(type: ScalarType, value: Scalar, symbols?: DescEnum, written?: DescEnum): void {
     const output = this.#output
     if (symbols?.typeName === 'google.protobuf.NullValue') return output.ascii('null')
-    const symbol = symbols?.value[value as number]
+    const symbol = symbols?.value[value as number] ?? (this.#keepsWritten ? written?.value[value as number] : undefined)
     if (symbol !== undefined) return output.text(`"${symbol.name}"`)
     if (typeof value === 'boolean') return output.ascii(String(value))
     if (typeof value === 'number') return output.number(type === ScalarType.FLOAT ? shortestFloat(value) : value)

@@ -2,7 +2,7 @@
 import { create, type DescMessage, fromBinary, type Message, type Registry, toBinary } from '@bufbuild/protobuf'
 import { fromText, toText } from '@bufbuild/protobuf/txtpb'
 import { type UninterpretedOption, UninterpretedOptionSchema } from '@bufbuild/protobuf/wkt'
-import { maxNesting } from '../limits.ts'
+import { maxNesting } from '../../values/json-tree.ts'
 import type { Tokens } from './tokens.ts'
 
 /** An options message, such as `FieldOptions`. */

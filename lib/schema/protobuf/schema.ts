@@ -6,24 +6,26 @@ import {
   type DescMessage,
   type FileRegistry,
   fromBinary,
+  ScalarType,
   toBinary,
 } from '@bufbuild/protobuf'
 import { nestedTypes } from '@bufbuild/protobuf/reflect'
 import { type FileDescriptorProto, FileDescriptorProtoSchema, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt'
 import { messageOf } from '../../common/errors.ts'
-import type { Json } from '../json.ts'
+import { isObject, type Json } from '../../values/json-tree.ts'
 import type { JsonOutput } from '../json-output.ts'
 import { SchemaError, ValueError } from '../errors.ts'
-import type { Comparison, Finding, Schema, SchemaImport, TextForm } from '../types.ts'
+import type { Comparison, FieldForm, Finding, OnDoubt, Reading, Schema, SchemaImport, TextForm } from '../types.ts'
 import { compareProtobuf } from './compatibility.ts'
 import { decodeMessage } from './decode.ts'
 import { encodeMessage } from './encode.ts'
-import { knownSources, wellKnownFiles } from './known-files.ts'
+import { isWrapper, knownSources, wellKnownFiles } from './known-files.ts'
 import { messageIndexes, readMessageIndexes } from './message-indexes.ts'
 import { packageScope, Symbols } from './names.ts'
 import { interpretOptions, type PendingOptions } from './options.ts'
 import { parseProtoText } from './parse.ts'
 import { hasMessageAfter, type LinkedFile, printProto } from './print.ts'
+import type { MessageReading } from './resolution.ts'
 
 /** Files by import path. Each file comes after the files that it imports. */
 type Files = ReadonlyMap<string, FileDescriptorProto>
@@ -68,30 +70,62 @@ export class ProtobufSchema implements Schema {
     return compareProtobuf(this.file, (writer as ProtobufSchema).file, comparison)
   }
 
-  decode(bytes: Buffer, start: number, output: JsonOutput): void {
+  decode(bytes: Buffer, start: number, output: JsonOutput, reading?: Reading): void {
     const { message, end } = readMessageIndexes(this.file, bytes, start)
-    this.decodePlain(message, bytes.subarray(end), output)
+    const read =
+      reading?.schema instanceof ProtobufSchema
+        ? reading.schema.#loaded.registry.getMessage(message.typeName)
+        : undefined
+    this.decodePlain(
+      message,
+      bytes.subarray(end),
+      output,
+      read && { message: read, keepsWritten: reading?.keepsWritten === true },
+    )
   }
 
   /** Decodes a message without message indexes. Throws ValueError. */
-  decodePlain(message: DescMessage, bytes: Buffer, output: JsonOutput): void {
+  decodePlain(message: DescMessage, bytes: Buffer, output: JsonOutput, reading?: MessageReading): void {
     try {
-      decodeMessage(message, bytes, this.#loaded.registry, output)
+      decodeMessage(message, bytes, this.#loaded.registry, output, reading)
     } catch (error) {
       if (error instanceof ValueError) throw error
       throw new ValueError(`The value is not a valid "${message.typeName}": ${messageOf(error)}.`)
     }
   }
 
-  encode(value: Json, messageName?: string): Buffer {
+  hasMessage(name: string): boolean {
+    return this.#loaded.registry.getMessage(name)?.file === this.file
+  }
+
+  formsOf(name: string, messageName?: string): readonly FieldForm[] | undefined {
+    const field = this.message(messageName).fields.find((own) => own.name === name || own.jsonName === name)
+    if (field === undefined) return undefined
+    if (field.fieldKind === 'list' || field.fieldKind === 'map') return ['null', 'array', 'object']
+    const scalar =
+      field.message !== undefined && isWrapper(field.message) ? field.message.fields[0]?.scalar : field.scalar
+    if (scalar === undefined) return ['null', 'formatted', 'number', 'boolean', 'object']
+    const isText = scalar === ScalarType.STRING || scalar === ScalarType.BYTES
+    return ['null', isText ? 'string' : scalar === ScalarType.BOOL ? 'boolean' : 'number']
+  }
+
+  encode(value: Json, messageName?: string, onDoubt?: OnDoubt): Buffer {
     const message = this.message(messageName)
-    return Buffer.concat([messageIndexes(message), this.encodePlain(message, value)])
+    const bytes = Buffer.concat([messageIndexes(message), this.encodePlain(message, value, onDoubt)])
+    const other =
+      messageName === undefined && this.file.messages.find((type) => type !== message && hasFields(type, value))
+    if (other)
+      onDoubt?.(
+        'guessed',
+        `A value was encoded as "${message.typeName}", but also fits "${other.typeName}". Specify the message.`,
+      )
+    return bytes
   }
 
   /** Encodes a message without message indexes. Throws ValueError. */
-  encodePlain(message: DescMessage, value: Json): Uint8Array {
+  encodePlain(message: DescMessage, value: Json, onDoubt?: OnDoubt): Uint8Array {
     try {
-      return encodeMessage(message, value, this.#loaded.registry)
+      return encodeMessage(message, value, { registry: this.#loaded.registry, onDoubt })
     } catch (error) {
       throw new ValueError(`The value is not a valid "${message.typeName}": ${messageOf(error)}.`)
     }
@@ -102,14 +136,21 @@ export class ProtobufSchema implements Schema {
     const [first] = this.file.messages
     if (first === undefined) throw new ValueError('The schema declares no message.')
     if (name === undefined) return first
+    if (this.hasMessage(name)) return this.#loaded.registry.getMessage(name) as DescMessage
     const all = [...nestedTypes(this.file)].filter((type) => type.kind === 'message')
-    const message =
-      all.find(({ typeName }) => typeName === name) ?? all.find(({ typeName }) => typeName.endsWith(`.${name}`))
+    const message = all.find(({ typeName }) => typeName.endsWith(`.${name}`))
     if (message !== undefined) return message
     throw new ValueError(
       `The schema has no message "${name}". Its messages are ${all.map(({ typeName }) => typeName).join(', ')}.`,
     )
   }
+}
+
+function hasFields({ fields }: DescMessage, value: Json): boolean {
+  return (
+    isObject(value) &&
+    [...value.keys()].every((key) => fields.some(({ name, jsonName }) => key === name || key === jsonName))
+  )
 }
 
 function descriptorText(base64: string, referenced: ReadonlyMap<string, LoadedFile>): string {

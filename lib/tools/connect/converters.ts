@@ -1,10 +1,10 @@
 /** Converters between bytes and data, with the names and settings of Kafka Connect. */
 import { isUtf8 } from 'node:buffer'
 import { partsOf } from '../../common/json-text.ts'
-import { formatJson, parseJson } from './json.ts'
+import { formatJson, parseJson } from '../../values/json.ts'
 import { RegistryConverter, registryConverters } from './registry/converter.ts'
 import { type DecimalFormat, fromJson, perSchema, schemaJson, toJson } from './schema-json.ts'
-import type { DroppedTypes } from './type-header.ts'
+import type { DroppedTypes } from '../../values/types.ts'
 import { ConfigError, type Data, type Part, type Schema } from './types.ts'
 
 /** Converts between bytes and data. Both methods throw if the input cannot be converted. */
@@ -31,7 +31,7 @@ export function makeConverter(name: string, texts: ReadonlyMap<string, string>):
       return {
         decode: (bytes) => ({ data: bytes && bytes.toString(), schema: optionalText }),
         encode: encodeText,
-        droppedTypes: 'times',
+        droppedTypes: 'all',
         options: ['encoding=utf-8', 'encoding=utf8'],
       }
     case 'ByteArrayConverter':
@@ -75,7 +75,7 @@ function plainConverter(): Converter {
       }
     },
     encode: encodeText,
-    droppedTypes: 'times',
+    droppedTypes: 'all',
     options: [],
   }
 }
@@ -87,7 +87,7 @@ function jsonConverter(hasSchemas: boolean, decimals: DecimalFormat, nulls: 'rep
     : (bytes: Buffer): Part => ({ data: parseJson(bytes.toString()) as Data })
   const textOf = perSchema((schema) => formatJson(schemaJson(schema)))
   return {
-    droppedTypes: hasSchemas ? 'none' : decimals === 'base64' ? 'all' : 'times',
+    droppedTypes: hasSchemas ? 'none' : decimals === 'base64' ? 'allWithBase64' : 'all',
     options: ['decimal.format=base64', 'decimal.format=numeric', 'replace.null.with.default', 'schemas.cache.size'],
     decode: (bytes) => (bytes === null ? { data: null } : readJson(bytes)),
     encode({ data, schema }) {

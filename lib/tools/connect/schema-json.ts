@@ -1,10 +1,18 @@
 /** Converts data to and from the JSON format of Kafka Connect's JsonConverter. */
-import { ExactNumber, formatJson } from './json.ts'
+import { formatJson, JsonNumber } from '../../values/json.ts'
 import type { Data, Schema } from './types.ts'
+import { dayMs } from '../../values/times.ts'
+import {
+  type Decimal,
+  decimalText,
+  maxDecimalDigits,
+  rescale,
+  signedLength,
+  twosComplement,
+} from '../../values/decimal.ts'
+import { parseExact, rounded } from '../../values/numbers.ts'
 
 const logical = (name: string): string => `org.apache.kafka.connect.data.${name}`
-/** The number of milliseconds in a day. */
-export const dayMs = 86_400_000
 
 /** The name of Connect's Decimal logical type, which has a fixed scale. */
 export const decimalName = logical('Decimal')
@@ -56,9 +64,9 @@ export function fromJson(json: unknown, schema: Schema | undefined, nulls: 'repl
   if (schema.name === logicalTypes.date.name) return dateOf(value as number, dayMs)
   if (schema.name === logicalTypes.timestamp.name) return dateOf(value as number | bigint, 1)
   if (schema.name === decimalName)
-    return typeof value === 'string' ? decimalText(Buffer.from(value, 'base64'), scaleOf(schema)) : formatJson(value)
+    return typeof value === 'string' ? decodeDecimal(value, scaleOf(schema)) : formatJson(value)
   if (schema.type === 'bytes' && typeof value === 'string') return Buffer.from(value, 'base64')
-  if (typeof value !== 'object' || value instanceof ExactNumber) return value
+  if (typeof value !== 'object' || value instanceof JsonNumber) return value
   const members = value as Readonly<Record<string, unknown>>
   if (schema.fields !== undefined)
     return Object.fromEntries(schema.fields.map((field) => [field.field, fromJson(members[field.field], field, nulls)]))
@@ -91,9 +99,9 @@ export function toJson(
   if (typeof data === 'string' && decimals !== 'text' && schema?.name === decimalName) {
     // Decimal cannot represent NaN or infinity.
     if (!/\d$/.test(data)) return null
-    return decimals === 'number' ? new ExactNumber(data) : decimalBytes(data, scaleOf(schema)).toString('base64')
+    return decimals === 'number' ? new JsonNumber(data) : encodeDecimal(data, scaleOf(schema))
   }
-  if (typeof data !== 'object' || data instanceof ExactNumber) return data
+  if (typeof data !== 'object' || data instanceof JsonNumber) return data
   if (data instanceof Date)
     return schema?.name === logicalTypes.date.name ? Math.floor(data.getTime() / dayMs) : data.getTime()
   if (Buffer.isBuffer(data)) return data.toString('base64')
@@ -108,41 +116,16 @@ export function toJson(
 
 const scaleOf = ({ parameters }: Schema): number => Number(parameters?.['scale'] ?? 0)
 
-/** Node.js reads and writes integers of up to this many bytes without a bigint, which is ten times faster. */
-const shortBytes = 6
-
-/** Decodes a Decimal. The bytes are a signed integer equal to the number times 10^scale. */
-function decimalText(bytes: Buffer, scale: number): string {
-  const { length } = bytes
-  const unscaled =
-    length > 0 && length <= shortBytes
-      ? bytes.readIntBE(0, length)
-      : BigInt.asIntN(length * 8, BigInt(`0x${bytes.toString('hex') || '0'}`))
-  if (scale <= 0) return String(BigInt(unscaled) * 10n ** BigInt(-scale))
-  const digits = String(unscaled < 0 ? -unscaled : unscaled).padStart(scale + 1, '0')
-  return `${unscaled < 0 ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`
+function decodeDecimal(base64: string, scale: number): string {
+  const text = decimalText(Buffer.from(base64, 'base64'), scale)
+  if (text === undefined) throw new RangeError(`A decimal has more than ${maxDecimalDigits} digits.`)
+  return text
 }
 
-function decimalBytes(text: string, scale: number): Buffer {
-  const [mantissa = '', exponent = 0] = text.split(/e/i)
-  const [whole = '', fraction = ''] = mantissa.split('.')
-  const shift = scale + Number(exponent)
-  const digits = shift < 0 ? whole.slice(0, shift) : whole + fraction.padEnd(shift, '0').slice(0, shift)
-  const short = Number(digits)
-  if (Math.abs(short) < 2 ** 46) {
-    let size = 1
-    while (Math.abs(short) >= 2 ** (size * 8 - 1)) size++
-    const bytes = Buffer.allocUnsafe(size)
-    bytes.writeIntBE(short, 0, size)
-    return bytes
-  }
-  const unscaled = BigInt(digits)
-  // Add one bit for the sign.
-  const size = Math.floor((unscaled < 0 ? -unscaled : unscaled).toString(2).length / 8) + 1
-  return Buffer.from(
-    BigInt.asUintN(size * 8, unscaled)
-      .toString(16)
-      .padStart(size * 2, '0'),
-    'hex',
-  )
+function encodeDecimal(text: string, scale: number): string {
+  const number = parseExact(text)
+  const unscaled = number && (rescale(number, scale) ?? rescale(rounded(number, 'trunc', scale) as Decimal, scale))
+  if (unscaled === undefined) throw new TypeError(`"${text}" is not a decimal.`)
+  // A value such as -128 gets one byte more than it needs. That must stay, because a key's bytes select its partition.
+  return twosComplement(unscaled, unscaled < 0n ? signedLength(-unscaled) : 1).toString('base64')
 }

@@ -6,7 +6,7 @@ import type { Cluster } from '../../client/cluster.ts'
 import { Fetcher } from '../../client/consumer/fetcher.ts'
 import { type NamedPartition, partitionKey } from '../../client/topic-partition.ts'
 import type { Logger } from '../../common/deps.ts'
-import { parseJson } from './json.ts'
+import { parseJson } from '../../values/json.ts'
 import { ensureTopic } from './topics.ts'
 
 const timeoutMs = 30_000

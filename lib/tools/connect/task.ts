@@ -10,12 +10,13 @@ import type { ConfigValues } from '../../config/define.ts'
 import { sinkSettings } from './config.ts'
 import { type Converter, makeConverter } from './converters.ts'
 import { RegistryConverter } from './registry/converter.ts'
-import { settingValues, type ResolvedConfig } from './settings.ts'
+import { type ResolvedConfig, settingValues } from './settings.ts'
 import type { ConnectState } from './state.ts'
 import { ensureTopic } from './topics.ts'
 import { transformChain } from './transforms/chain.ts'
 import type { Transform } from './transforms/definition.ts'
-import { typeHeader, typeReader, typeWriter } from './type-header.ts'
+import { keyHeader, typeHeader } from '../../values/headers.ts'
+import { namedKey, typeWriter, withTypes } from './type-header.ts'
 import type { SinkDefinition, SinkRecord, SourceRecord } from './types.ts'
 
 /** The parameters and dependencies of a task. */
@@ -52,7 +53,7 @@ export class Task {
   readonly #converters: Readonly<Record<RecordPart, Converter | RegistryConverter> & { header: Converter }>
   readonly #transform: Transform
   readonly #writeTypes: ReturnType<typeof typeWriter> | undefined
-  readonly #readTypes: ReturnType<typeof typeReader> | undefined
+  readonly #usesTypes: boolean
   readonly #producer: BatchingProducer
   readonly #deadLetters: Promise<unknown>[] = []
 
@@ -67,7 +68,7 @@ export class Task {
     const { key, value } = this.#converters
     const writesTypes = texts.get('types.header.enable')?.trim().toLowerCase() !== 'false'
     this.#writeTypes = writesTypes ? typeWriter(key.droppedTypes, value.droppedTypes) : undefined
-    this.#readTypes = usesTypes === true ? typeReader() : undefined
+    this.#usesTypes = usesTypes === true
     this.cluster = setup.connect()
     this.#producer = new BatchingProducer(this.cluster, { lingerMs: 0 })
   }
@@ -93,12 +94,17 @@ export class Task {
       let value = decodeValue()
       stage = 'HEADER_CONVERTER'
       const headers = []
+      let types: Buffer | undefined, keyNames: Buffer | undefined
       for (const { key: name, value: bytes } of consumed.headers)
-        if (name !== typeHeader) headers.push({ key: name, ...header.decode(bytes) })
-        else if (bytes !== null && this.#readTypes !== undefined) [key, value] = this.#readTypes(bytes, key, value)
+        if (name === typeHeader) types = bytes ?? undefined
+        else if (name === keyHeader) keyNames = bytes ?? undefined
+        else headers.push({ key: name, ...header.decode(bytes) })
+      if (this.#usesTypes && types !== undefined) [key, value] = withTypes(types, key, value)
+      const named = this.#usesTypes && keyNames !== undefined ? namedKey(keyNames, types, value) : undefined
       stage = 'TRANSFORMATION'
       const { offset, timestamp } = consumed
-      return this.#transform({ topic, partition, offset, timestamp, key, value, headers })
+      const record = this.#transform({ topic, partition, offset, timestamp, key, value, headers })
+      return named === undefined || record?.key !== key ? record : { ...record, namedKey: named }
     } catch (error) {
       return this.reject(error, stage, { topic, partition, ...consumed }).then(() => undefined)
     }
@@ -127,8 +133,8 @@ export class Task {
       if (types !== undefined) encoded.push({ key: typeHeader, value: types })
       return {
         topic,
-        key: encodeKey(),
-        value: encodeValue(),
+        key: encodeKey(this.setup.warn),
+        value: encodeValue(this.setup.warn),
         headers: encoded,
         ...(timestamp !== undefined && { timestamp }),
         ...(partition !== undefined && { partition }),

@@ -1,75 +1,51 @@
-/**
- * The header that carries the types which a converter drops, such as the unit of a timestamp. Its JSON mirrors the key
- * and the value, and lists only the fields that need it: `{"value":{"born":"timestamp:ms","prices":["decimal:2"]}}`.
- */
-import { BoundedCache } from '../../schema/bounded-cache.ts'
-import { decimalName, fromJson, logicalTypes, perSchema } from './schema-json.ts'
-import { isFields } from './transforms/definition.ts'
+/** Converts between the schemas of Kafka Connect and the header with the types that a converter drops. */
 import type { Data, Part, Schema } from './types.ts'
-
-/** The name of the header. */
-export const typeHeader = '__samsa.types'
-
-/** The logical types that a converter's output lacks. `all` includes decimals, which are then written in base64. */
-export type DroppedTypes = 'none' | 'debezium' | 'times' | 'all'
-
-type Hint = string | readonly [Hint] | { readonly [field: string]: Hint }
-
-const bitsName = 'io.debezium.data.Bits'
-/** Each time hint with its Debezium type, which keeps the value a number, and the equivalent type of Connect. */
-const times = [
-  ['date:days', 'io.debezium.time.Date', logicalTypes.date.name],
-  ['time:ms', 'io.debezium.time.Time', logicalTypes.time.name],
-  ['time:us', 'io.debezium.time.MicroTime'],
-  ['timestamp:ms', 'io.debezium.time.Timestamp', logicalTypes.timestamp.name],
-  ['timestamp:us', 'io.debezium.time.MicroTimestamp'],
-] as const
-const maxCachedBytes = 1_000_000
-
-function hintOf({ name = '', fields, items, parameters, encoding }: Schema, dropped: DroppedTypes): Hint | undefined {
-  if (fields !== undefined) {
-    const hints = fields.map((field) => [field.field, hintOf(field, dropped)]).filter(([, hint]) => hint !== undefined)
-    return hints.length === 0 ? undefined : (Object.fromEntries(hints) as Hint)
-  }
-  const element = items && hintOf(items, dropped)
-  if (element !== undefined) return [element]
-  if (encoding !== undefined) return `bytes:${encoding}`
-  if (dropped === 'none' || (dropped === 'debezium' && !name.startsWith('io.debezium.'))) return undefined
-  if (name === bitsName) return `bits:${parameters?.['length']}`
-  if (name === decimalName) return dropped === 'all' ? `decimal:${parameters?.['scale'] ?? 0}` : undefined
-  return times.find(([, own, other]) => name === own || name === other)?.[0]
-}
+import {
+  type DeclaredType,
+  type DroppedTypes,
+  formatTypes,
+  logicalTypeNames,
+  parseTypes,
+  type RecordTypes,
+  typeOfSchema,
+} from '../../values/types.ts'
+import { decimalName, fromJson, perSchema } from './schema-json.ts'
+import { isFields } from './transforms/definition.ts'
+import { parseJson } from '../../values/json.ts'
 
 /** Returns a function that builds the header's value, or returns undefined if a record needs no header. */
 export function typeWriter(keys: DroppedTypes, values: DroppedTypes): (key: Part, value: Part) => Buffer | undefined {
   const none: Schema = { type: 'string' }
+  // Most converters write a key or value that consists of bytes or text as it is.
+  const typeOf = (schema: Schema, dropped: DroppedTypes): DeclaredType | undefined => {
+    const type = typeOfSchema(schema, dropped)
+    return type === 'bytes' || type === 'json' ? undefined : type
+  }
   const headers = perSchema((value) =>
-    perSchema((key) => {
-      const text = JSON.stringify({ key: hintOf(key, keys), value: hintOf(value, values) })
-      return { bytes: text === '{}' ? undefined : Buffer.from(text) }
-    }),
+    perSchema((key) => ({ bytes: formatTypes({ key: typeOf(key, keys), value: typeOf(value, values) }) })),
   )
   return (key, value) => headers(value.schema ?? none)(key.schema ?? none).bytes
 }
 
-/** A hint in usable form. `decode` is undefined if the data stays as it is. */
+/** A declared type in usable form. `decode` is undefined if the data stays as it is. */
 interface Typing {
   readonly schema: Schema
   readonly decode?: ((data: Data) => Data) | undefined
 }
 
-function typingOf(hint: Hint, base: Schema | undefined): Typing {
-  if (typeof hint === 'string') return scalarTyping(hint)
-  if (Array.isArray(hint)) {
-    const { schema: items, decode } = typingOf(hint[0] as Hint, base?.items)
+function typingOf(type: DeclaredType, base: Schema | undefined): Typing {
+  // The header repeats the logical types of a JSON Schema for readers that do not interpret that schema.
+  if (typeof type === 'string') return base?.name === undefined ? scalarTyping(type) : { schema: base }
+  if (Array.isArray(type)) {
+    const { schema: items, decode } = typingOf(type[0] as DeclaredType, base?.items)
     const decodeAll = (data: Data): Data => (Array.isArray(data) ? data.map(decodeAll) : (decode?.(data) ?? data))
     return { schema: { type: 'array', items }, decode: decode && decodeAll }
   }
   const members = new Map(
-    Object.entries(hint).map(([name, own]) => [
+    Object.entries(type).map(([name, own]) => [
       name,
       typingOf(
-        own,
+        own ?? {},
         base?.fields?.find(({ field }) => field === name),
       ),
     ]),
@@ -92,44 +68,48 @@ function typingOf(hint: Hint, base: Schema | undefined): Typing {
   return { schema, decode: decoded.length === 0 ? undefined : decode }
 }
 
-function scalarTyping(hint: string): Typing {
-  const name = times.find(([own]) => own === hint)?.[1]
+function scalarTyping(type: string): Typing {
+  const [kind, size] = type.split(':')
+  if (size === undefined)
+    return { schema: { type: 'string', declared: type, ...(type === 'bytes' && { encoding: 'base64' }) } }
+  // Debezium's names come first. Unlike the logical types of Kafka Connect, they keep the data a number.
+  const [name] = [...logicalTypeNames].find(([, own]) => own === type) ?? []
   if (name !== undefined) return { schema: { type: 'int64', name } }
-  const [kind, size = ''] = hint.split(':')
   if (kind === 'bytes' && Buffer.isEncoding(size)) return { schema: { type: 'string', encoding: size } }
-  if (!/^(decimal|bits):-?\d{1,8}$/.test(hint) || (kind === 'decimal' && Math.abs(Number(size)) > 1000))
-    throw new TypeError(`The header ${typeHeader} has the unknown type "${hint}".`)
   const schema: Schema =
     kind === 'bits'
-      ? { type: 'bytes', name: bitsName, parameters: { length: size } }
+      ? { type: 'bytes', name: 'io.debezium.data.Bits', parameters: { length: size } }
       : { type: 'bytes', name: decimalName, parameters: { scale: size } }
   return { schema, decode: (data) => (typeof data === 'string' ? fromJson(data, schema) : data) }
 }
 
-function partTyper(hint: Hint | undefined): (part: Part) => Part {
-  if (hint === undefined) return (part) => part
-  const schemaless = typingOf(hint, undefined)
-  const typings = perSchema((base) => typingOf(hint, base))
+function partTyper(type: DeclaredType | undefined): (part: Part) => Part {
+  if (type === undefined) return (part) => part
+  const schemaless = typingOf(type, undefined)
+  const typings = perSchema((base) => typingOf(type, base))
   return (part) => {
     // Another converter than the source's may have read an object as text or bytes.
-    if (typeof hint !== 'string' && (typeof part.data === 'string' || Buffer.isBuffer(part.data))) return part
+    if (typeof type !== 'string' && (typeof part.data === 'string' || Buffer.isBuffer(part.data))) return part
     const { schema, decode } = part.schema === undefined ? schemaless : typings(part.schema)
     return { data: decode === undefined ? part.data : decode(part.data), schema }
   }
 }
 
-/** Returns a function that adds the types of a header to a key and a value. It throws if the header is malformed. */
-export function typeReader(): (header: Buffer, key: Part, value: Part) => readonly [key: Part, value: Part] {
-  const cache = new BoundedCache<string, Record<'key' | 'value', (part: Part) => Part>>(maxCachedBytes)
-  let previous = ''
-  let typers: ReturnType<typeof cache.get>
-  return (header, key, value) => {
-    const text = header.toString()
-    if (text !== previous) typers = cache.get((previous = text))
-    if (typers === undefined) {
-      const hints = JSON.parse(text) as { readonly key?: Hint; readonly value?: Hint }
-      cache.set(text, (typers = { key: partTyper(hints.key), value: partTyper(hints.value) }), text.length)
-    }
-    return [typers.key(key), typers.value(value)]
-  }
+const typers = new WeakMap<RecordTypes, Readonly<Record<'key' | 'value', (part: Part) => Part>>>()
+
+/** Adds the types of a header to a key and a value. Throws an error if the header is malformed. */
+export function withTypes(header: Buffer, key: Part, value: Part): readonly [key: Part, value: Part] {
+  const types = parseTypes(header)
+  let typer = typers.get(types)
+  if (typer === undefined) typers.set(types, (typer = { key: partTyper(types.key), value: partTyper(types.value) }))
+  return [typer.key(key), typer.value(value)]
+}
+
+/** Returns the key columns that the key header names, or undefined if the value no longer has them. */
+export function namedKey(header: Buffer, types: Buffer | undefined, value: Part): Part | undefined {
+  const data = parseJson(header.toString()) as Data
+  if (!Array.isArray(data)) return types === undefined ? { data } : withTypes(types, { data }, value)[0]
+  const [row, names] = [value.data, data.map(String)]
+  if (!isFields(row) || !names.every((name) => name in row)) return undefined
+  return { data: Object.fromEntries(names.map((name) => [name, row[name] ?? null])), schema: value.schema }
 }

@@ -2,7 +2,7 @@
  * The connector interface. A connector declares its settings and opens a source or a sink; connectors/files/sink.ts is
  * a short example. A task calls one method at a time, except that `stored` may be called while `read` is waiting.
  */
-import type { ExactNumber } from './json.ts'
+import type { JsonNumber } from '../../values/json.ts'
 import type { NamedPartition } from '../../client/topic-partition.ts'
 import {
   type ConfigDefinition,
@@ -22,7 +22,7 @@ export type Data =
   | boolean
   | number
   | bigint
-  | ExactNumber
+  | JsonNumber
   | string
   | Buffer
   | Date
@@ -52,6 +52,8 @@ export interface Schema {
   readonly values?: Schema
   /** The encoding of a string that holds bytes. Only the type header carries it. */
   readonly encoding?: BufferEncoding
+  /** The type of the value that a string stands for, such as `decimal`. Only the type header carries it. */
+  readonly declared?: string
   /** Whether a struct lists only some of its fields, because it comes from the type header. */
   readonly isPartial?: boolean
 }
@@ -112,6 +114,8 @@ export type SourceRequest =
 
 /** A record for a sink. */
 export interface SinkRecord extends ConnectRecord {
+  /** The columns of the key, if its writer has named them in a header. */
+  readonly namedKey?: Part | undefined
   /** The topic, which transforms may have changed. */
   readonly topic: string
   readonly partition: number

@@ -4,8 +4,9 @@ import { aggregates } from '../../sql/aggregates.ts'
 import { compile, condition } from '../../sql/compile.ts'
 import { missingFieldsText } from '../../sql/missing-fields.ts'
 import { type Compute, type Row, type Scope, type SqlRecord, storedKeyOf } from '../../sql/rows.ts'
-import { callsIn, type Expression, type Item, type Query, type Source, SqlError } from '../../sql/syntax.ts'
-import { isContainer, timeOf, type Value } from '../../sql/values.ts'
+import { callsIn, type Expression, type Item, type Query, type Source, sourcesOf, SqlError } from '../../sql/syntax.ts'
+import { isContainer, type Value } from '../../values/value.ts'
+import { timeOf } from '../../sql/values.ts'
 import { newObservations, type Observations, problemTexts, reporter } from '../../sql/warnings.ts'
 import { Elements } from './elements.ts'
 import { Grouping } from './grouping.ts'
@@ -20,7 +21,7 @@ type Admit = (record: SqlRecord) => SqlRecord | undefined
 export class CompiledQuery {
   readonly query: Query
   readonly observations: Observations
-  readonly join: CompiledJoin | undefined
+  readonly joins: readonly CompiledJoin[]
   readonly grouping: Grouping | undefined
   /** The time of `since`, or -Infinity. */
   readonly #sinceMs: number
@@ -34,14 +35,14 @@ export class CompiledQuery {
 
   /** Compiles a query. Throws SqlError. */
   constructor(query: Query, nowMs: number, onWarning?: Observations['onWarning']) {
-    const { source, join, where, groupBy, having, items, orderBy } = query
+    const { source, joins, where, groupBy, having, items, orderBy } = query
     this.query = query
     this.observations = newObservations(onWarning)
     this.#sinceMs = sinceOf(query, nowMs)
-    const sources = join === undefined ? [source] : [source, join.source]
+    const sources = sourcesOf(query)
     const tableScope: Scope = { sources: sources.map(({ name }) => name), nowMs, observations: this.observations }
     this.#admit = sources.map((topic) => admission(topic, tableScope))
-    this.join = join && compileJoin(join, tableScope)
+    this.joins = joins.map((join, index) => compileJoin(join, index + 1, tableScope))
     this.#elements = new Elements(query, tableScope)
     const { scope } = this.#elements
     this.#where = where === undefined ? () => true : condition(where, { ...scope, elementAt: undefined })
@@ -73,6 +74,14 @@ export class CompiledQuery {
     return compile(itemFor(expression, this.query.items) ?? expression, this.#resultScope)
   }
 
+  /** The expressions that form the key of an output record, unless it keeps the key of its input. */
+  get keyExpressions(): readonly Expression[] {
+    const { partitionBy, items } = this.query
+    return partitionBy === undefined
+      ? (this.grouping?.keyExpressions ?? [])
+      : [itemFor(partitionBy, items) ?? partitionBy]
+  }
+
   /** The oldest timestamp that the query needs to read in its first topic. */
   get firstTimestamp(): number {
     const { isTable, time } = this.query.source
@@ -95,7 +104,7 @@ export class CompiledQuery {
     return this.#admit[side]?.(record)
   }
 
-  /** Applies `since`, `unnest` and `where` to a record or a joined pair, and visits the resulting rows. */
+  /** Applies `since`, `unnest` and `where` to a record and its joined records, and visits the resulting rows. */
   expand(records: Row['records'], visit: (row: Row) => void): void {
     if ((records[0]?.time ?? 0) < this.#sinceMs) return
     for (const expanded of this.#elements.of({ records }))
@@ -107,8 +116,7 @@ export class CompiledQuery {
     if (this.#having(row) !== true) return undefined
     let result: Record<string, Value> = {}
     for (const { name, of } of this.#columns) {
-      if (of === undefined)
-        result = { ...result, ...allFields(row, this.join?.source.name), ...this.#elements.named(row) }
+      if (of === undefined) result = { ...result, ...allFields(row, this.joins), ...this.#elements.named(row) }
       else if (name === '__proto__') result = { ...result, [name]: of(row) }
       else result[name] = of(row)
     }
@@ -136,8 +144,8 @@ function admission({ name, topic, isTable, time }: Source, scope: Scope): Admit 
   const of = compile(time, { ...scope, sources: [name] })
   return (record) => {
     const ms = timeOf(of({ records: [record] }), NaN)?.getTime() ?? -1
-    const { partition, offset, key, rawKey, value, headers } = record
-    return ms < 0 ? skip(record) : { topic, partition, offset, time: ms, key, rawKey, value, headers }
+    const { partition, offset, key, rawKey, value, message, types, headers } = record
+    return ms < 0 ? skip(record) : { topic, partition, offset, time: ms, key, rawKey, value, message, types, headers }
   }
 }
 
@@ -166,13 +174,15 @@ function withItems(expression: Expression, items: readonly Item[]): Expression {
 }
 
 /** Expands `*` to the fields of the value, or to the value itself if it is not an object. */
-function allFields({ records }: Row, joinedName = ''): ResultRow {
-  const [first = {}, second] = records.map((record): ResultRow => {
+function allFields({ records }: Row, joins: readonly CompiledJoin[]): ResultRow {
+  const rows = records.map((record): ResultRow => {
     const value = record?.value ?? null
     if (isContainer(value) && !Array.isArray(value)) return value as ResultRow
     return record === null ? {} : { value }
   })
-  if (second === undefined) return first
-  const hidden = Object.entries(second).filter(([name]) => Object.hasOwn(first, name))
-  return { ...second, ...first, ...Object.fromEntries(hidden.map(([name, value]) => [`${joinedName}.${name}`, value])) }
+  return rows.reduce((earlier, joined, side) => {
+    const hidden = Object.entries(joined).filter(([name]) => Object.hasOwn(earlier, name))
+    const prefix = joins[side - 1]?.source.name
+    return { ...joined, ...earlier, ...Object.fromEntries(hidden.map(([name, value]) => [`${prefix}.${name}`, value])) }
+  })
 }

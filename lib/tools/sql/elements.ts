@@ -2,7 +2,7 @@
 import { compile } from '../../sql/compile.ts'
 import type { Compute, Row, Scope } from '../../sql/rows.ts'
 import { callsIn, type Expression, meaningOf, type Query } from '../../sql/syntax.ts'
-import type { Value } from '../../sql/values.ts'
+import type { Value } from '../../values/value.ts'
 import { type Report, reporter } from '../../sql/warnings.ts'
 
 /** Expands the `unnest` calls of a query: first the calls in `from`, then the calls in the select list. */

@@ -3,7 +3,9 @@ import { type Aggregate, aggregates, distinct, percentiles } from '../../sql/agg
 import { compile, windowNames } from '../../sql/compile.ts'
 import type { Compute, Row, Scope } from '../../sql/rows.ts'
 import { type Call, type Expression, meaningOf, SqlError } from '../../sql/syntax.ts'
-import { ExactTime, jsonText, numericOf, type Value } from '../../sql/values.ts'
+import { ExactTime } from '../../values/times.ts'
+import { jsonText, type Value } from '../../values/value.ts'
+import { numericOf } from '../../sql/values.ts'
 import { reporter, typeWatcher } from '../../sql/warnings.ts'
 import type { WindowKind } from '../streams/core/graph.ts'
 import { windowsOf } from './windows.ts'
@@ -17,6 +19,8 @@ export type Group = unknown[]
 /** The compiled keys, window and aggregates of a query. */
 export class Grouping {
   readonly windows: WindowKind | undefined
+  /** The keys, followed by the window. */
+  readonly keyExpressions: readonly Expression[]
   readonly #scope: Scope
   /** The keys without the window. */
   readonly #keys: readonly Compute[]
@@ -34,7 +38,8 @@ export class Grouping {
     if (another !== undefined) throw new SqlError('A query can have only one window function.', another)
     this.windows = window && windowsOf(window)
     const keys = groupBy.filter((key) => key !== window)
-    this.#keyMeanings = keys.concat(window ?? []).map(meaningOf)
+    this.keyExpressions = keys.concat(window ?? [])
+    this.#keyMeanings = this.keyExpressions.map(meaningOf)
     this.#keys = keys.map((key) => {
       const [of, watch] = [compile(key, scope), typeWatcher(scope.observations, '"group by"', 'grouped')]
       return (row) => watch(of(row))
@@ -49,6 +54,11 @@ export class Grouping {
   /** A string that changes whenever the meaning of a stored group changes. */
   get meaning(): string {
     return [...this.#keyMeanings, ...this.#callMeanings].join()
+  }
+
+  /** The aggregate functions, in the order of their arguments in an input. */
+  get calls(): readonly Call[] {
+    return this.#calls.map(({ call }) => call)
   }
 
   /** The first aggregate whose state grows with the number of rows. */
@@ -79,9 +89,9 @@ export class Grouping {
     }
   }
 
-  #aggregateAt(call: Call, { isNextToDuration = false }: Scope): number {
+  #aggregateAt(call: Call, { isNextToDuration = false, convertsUnits = false }: Scope): number {
     const meaning = meaningOf(call) + (isNextToDuration ? ' as a duration' : '')
-    const scope = { ...this.#scope, elementAt: undefined, isNextToDuration }
+    const scope = { ...this.#scope, elementAt: undefined, isNextToDuration, convertsUnits }
     const existing = this.#callMeanings.indexOf(meaning)
     if (existing >= 0) return this.#keyMeanings.length + existing
     const [of, second, another] = call.args

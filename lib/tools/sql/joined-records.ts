@@ -1,7 +1,7 @@
-/** The build side of a hash join: the records of the second topic, indexed by their join key. */
-import type { SqlRecord } from '../../sql/rows.ts'
+/** The build side of a hash join: the records of a joined topic, indexed by their join key. */
+import type { Row, SqlRecord } from '../../sql/rows.ts'
 import { firstIndex } from './first-index.ts'
-import type { CompiledJoin } from './join-condition.ts'
+import { type CompiledJoin, joinKeyOf } from './join-condition.ts'
 import { LatestRecords } from './latest-records.ts'
 
 /** An in-memory index of the joined topic. */
@@ -22,14 +22,14 @@ export class JoinedRecords {
       if (obsolete !== undefined && obsolete.value !== null) this.#remove(obsolete)
       if (record.value === null) return
     }
-    const key = this.#join.keyOf(1, record)
+    const key = joinKeyOf(this.#join.rightValue(record))
     if (key === null) return
     if (this.#index.has(key)) this.#setOf(key).add(record)
     else this.#index.set(key, [record])
   }
 
   #remove(record: SqlRecord): void {
-    const key = this.#join.keyOf(1, record)
+    const key = joinKeyOf(this.#join.rightValue(record))
     if (key === null) return
     const records = this.#setOf(key)
     records.delete(record)
@@ -56,12 +56,12 @@ export class JoinedRecords {
     )
   }
 
-  /** Returns the records that match a record of the first topic. A left join without a match returns one null. */
-  matches(record: SqlRecord): readonly (SqlRecord | null)[] {
+  /** Returns the records that match the earlier records. A left join without a match returns one null. */
+  matches(records: Row['records']): readonly (SqlRecord | null)[] {
     const join = this.#join
-    const key = join.keyOf(0, record)
+    const key = joinKeyOf(join.leftValue(records))
     const matches =
-      key === null ? [] : this.#candidates(key, record.time).filter((other) => join.matches(record, other))
+      key === null ? [] : this.#candidates(key, records[0]?.time ?? 0).filter((other) => join.matches(records, other))
     return matches.length === 0 && join.isLeft ? [null] : matches
   }
 }

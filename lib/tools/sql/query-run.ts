@@ -13,7 +13,7 @@ export class QueryRun {
   readonly #table: LatestRecords | undefined
   /** Whether `where` reads only the key, so that the rows of other keys need not be kept. */
   readonly #isLookup: boolean
-  readonly #joined: JoinedRecords | undefined
+  readonly #joined: readonly JoinedRecords[]
   readonly #groups: Groups | undefined
   readonly #results: Results
   readonly #checkMemory: () => void
@@ -32,7 +32,7 @@ export class QueryRun {
         (part) => part.kind !== 'call' || part.name !== 'unnest',
       ) &&
       expressionsIn(query.where).every((part) => part.kind !== 'path' || part.parts[0] === '_key')
-    this.#joined = compiled.join && new JoinedRecords(compiled.join)
+    this.#joined = compiled.joins.map((join) => new JoinedRecords(join))
     this.#groups = compiled.grouping && new Groups(compiled.grouping)
     this.#checkMemory = checkMemory
   }
@@ -42,25 +42,26 @@ export class QueryRun {
     return this.#results.isFull
   }
 
-  /** Adds a record of the joined topic. All of them must be added before the first call of `add`. */
-  addJoined(given: SqlRecord): void {
+  /** Adds a record of a joined topic. All of them must be added before the first call of `add`. */
+  addJoined(given: SqlRecord, side = 1): void {
     this.#checkMemory()
-    const record = this.compiled.admit(1, given)
-    if (record !== undefined) this.#joined?.add(record)
+    const record = this.compiled.admit(side, given)
+    if (record !== undefined) this.#joined[side - 1]?.add(record)
   }
 
   add(given: SqlRecord): void {
     this.#checkMemory()
     const record = this.compiled.admit(0, given)
     if (record === undefined) return
-    if (this.#table === undefined) this.#join(record)
+    if (this.#table === undefined) this.#join([record])
     else if (this.#isLookup) this.compiled.expand([record], () => this.#table?.add(record))
     else this.#table.add(record)
   }
 
-  #join(record: SqlRecord): void {
-    if (this.#joined === undefined) return this.compiled.expand([record], this.#addRow)
-    for (const other of this.#joined.matches(record)) this.compiled.expand([record, other], this.#addRow)
+  #join(records: Row['records']): void {
+    const joined = this.#joined[records.length - 1]
+    if (joined === undefined) return this.compiled.expand(records, this.#addRow)
+    for (const other of joined.matches(records)) this.#join([...records, other])
   }
 
   readonly #addRow = (row: Row): void => {
@@ -76,7 +77,7 @@ export class QueryRun {
 
   /** Returns the remaining rows after all records have been added. */
   finish(): readonly ResultRow[] {
-    for (const record of this.#table?.rows() ?? []) this.#join(record)
+    for (const record of this.#table?.rows() ?? []) this.#join([record])
     for (const row of this.#groups?.rows() ?? []) {
       this.#checkMemory()
       this.#results.add(row)

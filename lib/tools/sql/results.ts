@@ -2,7 +2,7 @@
 import { keyOf, order, typed } from '../../sql/comparison.ts'
 import type { Compute, Row } from '../../sql/rows.ts'
 import { type Query, SqlError } from '../../sql/syntax.ts'
-import type { Value } from '../../sql/values.ts'
+import type { Value } from '../../values/value.ts'
 import { typeWatcher } from '../../sql/warnings.ts'
 import type { CompiledQuery, ResultRow } from './compiled-query.ts'
 

@@ -9,7 +9,8 @@ import { versionsStore } from './core/row-versions.ts'
 import { stateCodec } from './core/state-format.ts'
 import { checkCallbacks } from './core/synchronous.ts'
 import type { Graph, Step, StepOf } from './core/graph.ts'
-import type { Input, InternalTopic, Subtopology, Plan, Store } from './core/types.ts'
+import type { Input, InternalTopic, Plan, Store, Subtopology } from './core/types.ts'
+import { readerOf } from '../../client/schemas/schema-reader.ts'
 
 /** A sub-topology under construction. */
 interface Draft {
@@ -41,7 +42,6 @@ export function planOf(
 ): Plan {
   for (const step of graph.steps) checkCallbacks(step)
   const copies = tableCopies(graph.steps)
-  const copied = new Set(copies.values())
   const drafts = new Drafts((topic) => {
     const source = copies.get(topic)
     return source === undefined ? partitionsOf(topic) : (internalOf(topic) ?? partitionsOf(source))
@@ -55,15 +55,20 @@ export function planOf(
     graph: part.steps,
     partitions: partitions.get(part) ?? 1,
     inputs: part.sources.map((step): Input => {
-      if (step.kind === 'stream' || step.kind === 'table')
-        return { topic: step.topic, kind: copied.has(step.topic) ? 'table' : step.kind, step, writers: 0 }
+      if (step.kind === 'stream' || step.kind === 'table') return sourceInput(step, [...copies.values()])
       const writers = partitions.get(drafts.of(step)) ?? 1
       return { topic: topicOf(step, 'repartition'), kind: 'repartition', step, writers }
     }),
     stores: part.steps.filter(hasState).flatMap((step): Store[] => {
       const isTable = step.kind === 'table'
       const isJoined = isTable && part.steps.some(({ kind, from }) => kind === 'join' && from[1] === step)
-      const store = { name: step.name, changelog: isTable ? step.topic : topicOf(step, 'changelog'), isTable, isJoined }
+      const store = {
+        name: step.name,
+        changelog: isTable ? step.topic : topicOf(step, 'changelog'),
+        isTable,
+        isJoined,
+        ...schemaUse(step),
+      }
       if (!isJoined) return [store]
       const name = versionsStore(step.name)
       return [store, { name, changelog: internalTopic(graph.name, name, 'changelog'), isTable: false, isJoined: false }]
@@ -81,14 +86,30 @@ export function planOf(
   const changelogs = topics.flatMap(({ kind, name }) => (kind === 'changelog' ? name : []))
   checkNames(planned.flatMap(({ stores }) => stores.map((store) => store.name)))
   checkNames([...changelogs, ...planned.flatMap(({ inputs }) => inputs.map(({ topic }) => topic))])
-  const { name, errorTopic, idleAfterMs, isStrict = false } = graph
-  return { program: name, parts: planned, topics, errorTopic, idleAfterMs, isStrict, maxRecordBytes: new Map() }
+  const { name, errorTopic, idleAfterMs, isStrict = false, publishesTime = false } = graph
+  return {
+    program: name,
+    parts: planned,
+    topics,
+    errorTopic,
+    idleAfterMs,
+    isStrict,
+    publishesTime,
+    maxRecordBytes: new Map(),
+  }
 }
 
 /** Maps the internal topic of each repartitioned table to its source topic. */
 export function tableCopies(steps: readonly Step[]): ReadonlyMap<string, string> {
   return new Map(
     steps.flatMap((step) => (step.kind === 'table' && step.copyOf !== undefined ? [[step.topic, step.copyOf]] : [])),
+  )
+}
+
+/** Returns the input topics that the program does not create itself. */
+export function sourceTopics(steps: readonly Step[]): readonly string[] {
+  return steps.flatMap((step) =>
+    step.kind === 'stream' || (step.kind === 'table' && step.copyOf === undefined) ? step.topic : [],
   )
 }
 
@@ -100,13 +121,25 @@ export function outputTopics({ parts, errorTopic }: Plan): readonly string[] {
   return [...new Set([...topics, errorTopic])].filter((topic) => topic !== undefined)
 }
 
-/** Returns whether any of a program's state expires with stream time. */
-export function usesTime({ parts }: Plan): boolean {
-  return parts.some(({ graph }) => graph.some(({ kind }) => ['window', 'join', 'joinWithin', 'every'].includes(kind)))
+/** Returns whether stream time expires the state of this program, or may do so in another one. */
+export function usesTime({ parts, publishesTime = false }: Plan): boolean {
+  return (
+    publishesTime ||
+    parts.some(({ graph }) => graph.some(({ kind }) => ['window', 'join', 'joinWithin', 'every'].includes(kind)))
+  )
+}
+
+function sourceInput(step: StepOf<'stream' | 'table'>, copied: readonly string[]): Input {
+  const kind = copied.includes(step.topic) || (step.kind === 'stream' && step.isTable === true) ? 'table' : step.kind
+  return { topic: step.topic, kind, step, writers: step.upstream?.lagMs === undefined ? 0 : 1, ...schemaUse(step) }
+}
+
+function schemaUse(step: Step): Pick<Store, 'hasSchemas'> {
+  return 'value' in step && readerOf(step.value) !== undefined ? { hasSchemas: true } : {}
 }
 
 function hasState({ kind }: Step): boolean {
-  return kind === 'table' || kind === 'aggregate' || kind === 'window' || kind === 'joinWithin' || kind === 'every'
+  return ['table', 'aggregate', 'stateful', 'window', 'joinWithin', 'every'].includes(kind)
 }
 
 function checkNames(names: readonly string[]): void {

@@ -37,10 +37,12 @@ export interface ProgramOptions {
    */
   readonly idleAfter?: Duration | false
   /**
-   * Strict mode, for input that can pause and catch up, such as another program's output. Only records trigger results,
+   * Strict mode, for input that can pause and catch up. Only records trigger results,
    * so the last window of a quiet topic stays open.
    */
   readonly strict?: boolean
+  /** Commits the time of the program's output, so that other programs can name it as the `upstream` of a stream. */
+  readonly publishTime?: boolean
 }
 
 /** Options for `Program.table`. They affect joins with the table. */
@@ -51,6 +53,8 @@ export interface TableOptions {
   readonly history?: Duration
   /** Whether a record that is older than the first row of its key is joined with a later row. The default is true. */
   readonly lookAhead?: boolean
+  /** The program that writes the table. A join then waits until that program has processed its current input. */
+  readonly upstream?: Program
 }
 
 /** The window of a stream-stream join. */
@@ -97,25 +101,32 @@ export class Program {
   /** The program's topology, which `samsa stream` and `trial` execute. */
   readonly graph: Graph & { readonly steps: Step[] }
 
-  constructor(name: string, { errors = 'stop', idleAfter = `${defaultIdleMs}ms`, strict = false }: ProgramOptions) {
+  constructor(
+    name: string,
+    { errors = 'stop', idleAfter = `${defaultIdleMs}ms`, strict = false, publishTime = false }: ProgramOptions,
+  ) {
     this.graph = {
       name,
       steps: [],
       errorTopic: errors === 'stop' ? undefined : errors.topic,
       idleAfterMs: idleAfter === false ? undefined : milliseconds(idleAfter),
       isStrict: strict,
+      publishesTime: publishTime,
     }
   }
 
   /**
    * Reads a topic as a stream. The event time is the record's timestamp, unless `time` extracts it from the value as a
-   * Date, as milliseconds since the Unix epoch, or as an ISO 8601 string.
+   * Date, as milliseconds since the Unix epoch, or as an ISO 8601 string. With `upstream`, stream time follows the
+   * program that writes the topic, so that none of its results is late.
    */
   stream<V>(
     topic: string,
     value: Decoder<V>,
-    { time }: { time?: (value: V) => Date | number | string } = {},
+    { time, upstream }: { time?: (value: V) => Date | number | string; upstream?: Program } = {},
   ): Stream<V> {
+    if (upstream !== undefined && (upstream.graph.publishesTime !== true || time !== undefined))
+      throw new TypeError('"upstream" needs a program with the option "publishTime", and cannot be used with "time".')
     const step: Step = {
       kind: 'stream',
       name: topic,
@@ -123,6 +134,7 @@ export class Program {
       topic,
       value,
       time: time && synchronous('time', time as Timing),
+      upstream: upstream && { graph: writing(upstream, topic), lagMs: 0 },
     }
     return new Stream(this.graph.steps, step)
   }
@@ -138,11 +150,16 @@ export class Program {
   }
 
   /** Reads a compacted topic as a table that holds the latest value of each key. */
-  table<V>(topic: string, value: Decoder<V>, { repartition = false, history, lookAhead }: TableOptions = {}): Table<V> {
+  table<V>(
+    topic: string,
+    value: Decoder<V>,
+    { repartition = false, history, lookAhead, upstream: writer }: TableOptions = {},
+  ): Table<V> {
+    const upstream = writer && { graph: writing(writer, topic) }
     const { name, steps } = this.graph
     const options = { historyMs: history && milliseconds(history, 0), looksAhead: lookAhead }
     const table: Step = { kind: 'table', name: topic, from: [], topic, value, ...options }
-    if (!repartition) return new Table(steps, table)
+    if (!repartition) return new Table(steps, { ...table, upstream })
     const copy = internalTopic(name, topic, 'table')
     // Rows are copied as bytes. Only `trial` encodes them.
     const raw: Codec<unknown> = { decode: (bytes) => bytes, encode: (row) => (value as Codec<unknown>).encode(row) }
@@ -154,10 +171,16 @@ export class Program {
       value: raw,
       time: undefined,
       keepsTombstones: true,
+      upstream,
     }
     new Stream<Buffer>(steps, rows).to(copy, { encode: (bytes) => bytes })
     return new Table(steps, { ...table, topic: copy, copyOf: topic })
   }
+}
+
+function writing({ graph }: Program, topic: string): Graph {
+  if (graph.steps.some((step) => step.kind === 'to' && step.topic === topic)) return graph
+  throw new TypeError(`The upstream program "${graph.name}" does not write to "${topic}".`)
 }
 
 function graceMsOf(grace: Duration | undefined): number {

@@ -18,7 +18,7 @@ export interface SqlOptions {
 export function sql(text: string, { onWarning = warn }: SqlOptions = {}): Program[] {
   try {
     const deps = {
-      decoder: () => undefined,
+      schemas: () => undefined,
       onWarning: (warning: string, name: string) => onWarning(`${name}: ${warning}`),
     }
     return sqlPrograms(text, deps).map(({ program }) => program)

@@ -6,19 +6,20 @@ import type { Codec, Decoder } from '../../client/api/codecs.ts'
 import { parseTime } from '../../common/time-text.ts'
 import { partitionForKey } from '../../protocol/murmur2.ts'
 import { keyBytes, keyText } from '../../common/key-text.ts'
-import type { Step } from './core/graph.ts'
+import type { Graph, Step } from './core/graph.ts'
 import { MemoryState } from './core/memory-state.ts'
 import { ReversibleState } from './core/reversible-state.ts'
 import { RowsAhead } from './core/rows-ahead.ts'
 import { bufferOf } from './core/state-format.ts'
 import { SubtopologyTask } from './core/task.ts'
-import { defaultIdleMs } from './core/task-time.ts'
+import { defaultIdleMs, followsUpstream } from './core/task-time.ts'
 import { toEventTime } from './core/time.ts'
-import type { InputRecord, OutputRecord, Subtopology, Plan, Task, TaskPosition } from './core/types.ts'
+import type { Input, InputRecord, OutputRecord, Plan, Subtopology, Task, TaskPosition } from './core/types.ts'
 import { warningText } from './core/warnings.ts'
 import { type Duration, milliseconds } from './duration.ts'
 import { planOf, tableCopies, usesTime } from './plan.ts'
 import type { Program } from './program.ts'
+import { partsWriting, upstreamOf, UpstreamTime } from './core/upstream-time.ts'
 
 /** Options for `trial()`. */
 export interface TrialOptions {
@@ -72,6 +73,7 @@ export class Trial {
   /** The simulated time at which each partition last received a record. */
   readonly #receivedAt = new Map<readonly InputRecord[], number>()
   readonly #warnings: string[] = []
+  readonly #upstreamTimes = new Map<Input, UpstreamTime>()
   /** The quiet time of partitions that must not hold back a `read`. It is longer than any simulated time. */
   #longQuietMs = 2 ** 48
   #clock: number
@@ -83,11 +85,11 @@ export class Trial {
     program: Program | readonly Program[],
     { partitions = defaultPartitions, start = '2026-01-01' }: TrialOptions,
   ) {
-    const graphs = [program].flat().map(({ graph }) => graph)
+    const graphs = inDataflowOrder([program].flat().map(({ graph }) => graph))
     this.#steps = graphs.flatMap(({ steps }) => steps)
     const countOf = (topic: string): number =>
       typeof partitions === 'number' ? partitions : (partitions[topic] ?? defaultPartitions)
-    this.#plans = graphs.map((graph) => planOf(graph, countOf))
+    this.#plans = graphs.map((graph) => withKnownWriters(planOf(graph, countOf), graphs))
     const internal = new Map(this.#plans.flatMap(({ topics }) => topics).map((topic) => [topic.name, topic.partitions]))
     this.#partitions = (topic) => internal.get(topic) ?? countOf(topic)
     this.#clock = toEventTime(new Date(start), 'The option "start"')
@@ -146,9 +148,9 @@ export class Trial {
   /** Processes all pending input, then returns all records of a topic, ordered by partition and offset. */
   read<V = AnyFields>(topic: string): TrialRecord<V>[] {
     this.#settle()
-    for (const plan of this.#plans)
-      if (plan.parts.some(({ inputs }) => inputs.length > 1 || inputs[0]?.kind === 'repartition'))
-        this.#reportQuiet(plan, () => undefined)
+    const hasSeveralSources = ({ parts, publishesTime = false }: Plan): boolean =>
+      publishesTime || parts.some(({ inputs }) => inputs.length > 1 || inputs[0]?.kind === 'repartition')
+    for (const plans of this.#dataflows) if (plans.some(hasSeveralSources)) this.#reportQuiet(plans, () => undefined)
     const output = this.#steps.find((step) => step.kind === 'to' && step.topic === topic)
     const codec = output?.kind === 'to' && 'decode' in output.value ? (output.value as Codec<unknown>) : plain
     return (this.#topics.get(topic) ?? []).flatMap((records, partition) =>
@@ -166,7 +168,16 @@ export class Trial {
   advance(duration: Duration): void {
     this.#settle()
     this.#clock = this.#now + milliseconds(duration)
-    for (const plan of this.#plans) this.#reportQuiet(plan, (quietMs) => Math.max(0, quietMs))
+    for (const plans of this.#dataflows) this.#reportQuiet(plans, (quietMs) => Math.max(0, quietMs))
+  }
+
+  /** The programs that use time. Those that pass it to each other form one group. */
+  get #dataflows(): readonly (readonly Plan[])[] {
+    const chained = this.#plans.filter(
+      ({ parts, publishesTime = false }) => publishesTime || parts.some(({ inputs }) => inputs.some(followsUpstream)),
+    )
+    const others = this.#plans.filter((plan) => usesTime(plan) && !chained.includes(plan)).map((plan) => [plan])
+    return chained.length === 0 ? others : [chained, ...others]
   }
 
   /** Event times that the program extracts from values advance the simulated clock, just as record timestamps do. */
@@ -178,17 +189,17 @@ export class Trial {
    * Reports which partitions are quiet, once per idle timeout, until that can have reached every sub-topology.
    * Empty partitions, and quiet ones in strict mode, are always reported. `report` decides about the others.
    */
-  #reportQuiet(plan: Plan, report: (quietMs: number) => number | undefined): void {
-    if (!usesTime(plan)) return
-    const { idleAfterMs = defaultIdleMs, isStrict, parts } = plan
+  #reportQuiet(plans: readonly Plan[], report: (quietMs: number) => number | undefined): void {
+    const idleAfterMs = Math.max(...plans.map((plan) => plan.idleAfterMs ?? defaultIdleMs))
+    const parts = plans.flatMap((plan) => plan.parts)
     const now = this.#now
     for (let remaining = parts.length; remaining >= 0; remaining--) {
       this.#longQuietMs += idleAfterMs
-      for (const { task, partition } of this.#tasks.filter(({ part }) => parts.includes(part)))
+      for (const { task, partition, plan } of this.#tasks.filter(({ part }) => parts.includes(part)))
         task.quiet((topic) => {
           const receivedAt = this.#receivedAt.get(this.#partition(topic)[partition] ?? [])
           if (receivedAt === undefined || task.highestTime === -Infinity) return this.#longQuietMs
-          if (isStrict) return now - receivedAt >= idleAfterMs ? this.#longQuietMs : undefined
+          if (plan.isStrict) return now - receivedAt >= idleAfterMs ? this.#longQuietMs : undefined
           return report(now - Math.max(receivedAt, task.highestTime) - remaining * idleAfterMs)
         })
       this.#settle()
@@ -205,23 +216,35 @@ export class Trial {
     }
   }
 
+  /** A program runs only when the earlier ones have nothing left to do, so it joins with their complete tables. */
   #settle(): void {
-    for (let isMoving = true; isMoving;) {
-      isMoving = false
-      for (const task of this.#tasks) {
-        this.#feed(task)
-        const { records, late, unmatched, failed, warnings } = task.commit()
-        this.#warnings.push(...warnings.map(warningText))
-        for (const record of records) this.#append(record)
-        this.#late += late
-        this.#unmatched += unmatched
-        this.#failed += failed
-        isMoving ||= records.sizeBytes > 0
-      }
+    while (this.#plans.some((plan) => this.#commitAll(plan)));
+  }
+
+  /** Runs each task of a program once, and returns whether any of them has written a record. */
+  #commitAll(plan: Plan): boolean {
+    let isMoving = false
+    for (const task of this.#tasks.filter((candidate) => candidate.plan === plan)) {
+      this.#feed(task)
+      const { records, late, unmatched, failed, warnings } = task.commit()
+      this.#warnings.push(...warnings.map(warningText))
+      for (const record of records) this.#append(record)
+      this.#late += late
+      this.#unmatched += unmatched
+      this.#failed += failed
+      isMoving ||= records.sizeBytes > 0
     }
+    return isMoving
   }
 
   #feed(task: RunningTask): void {
+    for (const input of task.part.inputs.filter(followsUpstream)) {
+      const parts = this.#plans.flatMap((plan) => partsWriting(plan, input.topic))
+      const markers = this.#tasks.filter(({ part }) => parts.includes(part)).map(({ outputTime }) => outputTime)
+      const time = this.#upstreamTimes.get(input) ?? new UpstreamTime(task.plan, input)
+      this.#upstreamTimes.set(input, time)
+      task.task.follow(input.topic, this.#partition(input.topic)[task.partition]?.length ?? 0, time.combine(markers))
+    }
     for (const { topic } of task.part.inputs) {
       const records = this.#partition(topic)[task.partition]
       if (records !== undefined) task.add(topic, records)
@@ -256,8 +279,26 @@ export class Trial {
   }
 }
 
+/** Puts upstream programs first. */
+function inDataflowOrder(graphs: readonly Graph[]): readonly Graph[] {
+  const writersOf = ({ steps }: Graph): readonly Graph[] =>
+    graphs.filter(({ name }) => steps.some((step) => upstreamOf({ step })?.graph.name === name))
+  const ordered = (graph: Graph): readonly Graph[] => [...writersOf(graph).flatMap(ordered), graph]
+  return [...new Set(graphs.flatMap(ordered))]
+}
+
+/** An input whose upstream program is not part of the test takes its time from its records. */
+function withKnownWriters(plan: Plan, graphs: readonly Graph[]): Plan {
+  const known = (input: Input): Input =>
+    followsUpstream(input) && !graphs.some(({ name }) => name === upstreamOf(input)?.graph.name)
+      ? { ...input, writers: 0 }
+      : input
+  return { ...plan, parts: plan.parts.map((part) => ({ ...part, inputs: part.inputs.map(known) })) }
+}
+
 /** A task together with the committed state and positions from which it restarts after a crash. */
 class RunningTask {
+  readonly plan: Plan
   readonly part: Subtopology
   readonly partition: number
   readonly #open: (positions: readonly TaskPosition[]) => Task
@@ -266,8 +307,10 @@ class RunningTask {
   /** The number of records of each topic that have been passed to the task. */
   readonly #added = new Map<string, number>()
   task: Task
+  outputTime: string | undefined
 
   constructor(plan: Plan, part: Subtopology, partition: number) {
+    this.plan = plan
     this.part = part
     this.partition = partition
     this.#open = (positions) => new SubtopologyTask(plan, part, partition, this.#state, positions)
@@ -292,6 +335,7 @@ class RunningTask {
   commit(): ReturnType<Task['take']> {
     const output = this.task.take()
     this.#positions = output.positions
+    this.outputTime = output.outputTime
     this.#state.begin()
     return output
   }

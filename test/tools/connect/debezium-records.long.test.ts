@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs'
 import t from 'tap'
 import { checkConfig } from '../../../lib/tools/connect/config.ts'
-import { formatJson, parseJson } from '../../../lib/tools/connect/json.ts'
+import { formatJson, parseJson } from '../../../lib/values/json.ts'
 import { startPostgres } from './databases.ts'
 import { changes, common, configs, setup } from './debezium/configs.ts'
 import { openTask } from './open-sink.ts'

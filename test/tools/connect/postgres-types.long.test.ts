@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import { formatJson } from '../../../lib/tools/connect/json.ts'
+import { formatJson } from '../../../lib/values/json.ts'
 import { schemaJson, toJson } from '../../../lib/tools/connect/schema-json.ts'
 import { fieldSchemas } from '../../../lib/tools/connect/transforms/definition.ts'
 import type { Data, SourceRecord } from '../../../lib/tools/connect/types.ts'

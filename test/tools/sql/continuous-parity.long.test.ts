@@ -1,10 +1,10 @@
 /** Tests that persistent queries and `--follow` give the results of the same query over the stored records. */
 import t from 'tap'
 import { parseQuery } from '../../../lib/sql/parser.ts'
-import { jsonText } from '../../../lib/sql/values.ts'
+import { jsonText } from '../../../lib/values/value.ts'
 import { FollowRun } from '../../../lib/tools/sql/continuous/follow-run.ts'
 import { sql, trial } from '../../../lib/tools/streams/index.ts'
-import { chooseSeed, repeatRoundCommand, rounds, type Seeded, seeded } from '../../support/seed.ts'
+import { chooseSeed, repeatRoundCommand, rounds, seeded, type Seeded } from '../../support/seed.ts'
 import { fetched, minute, shopTopics, start, storedResult, type Topics } from './generated-data.ts'
 import { type GeneratedStatement, QueryGenerator } from './generated-queries.ts'
 import { outputRows } from './output-rows.ts'

@@ -1,7 +1,7 @@
 /** Tests the behavior of persistent queries and `--follow` that a comparison with stored queries cannot show. */
 import t from 'tap'
 import { parseQuery } from '../../../lib/sql/parser.ts'
-import type { Value } from '../../../lib/sql/values.ts'
+import type { Value } from '../../../lib/values/value.ts'
 import { FollowRun } from '../../../lib/tools/sql/continuous/follow-run.ts'
 import { sql, trial } from '../../../lib/tools/streams/index.ts'
 import { planOf } from '../../../lib/tools/streams/plan.ts'
@@ -23,7 +23,7 @@ t.test('an invalid statement is rejected with its line and column', async (t) =>
     'create stream s as select * from t ^emit final': 'needs a window',
     'create stream s as select * from t join ^u on id = u.id': 'within 1h',
     'create stream s as select * from t join table u on id = ^u.id': 'by its key',
-    'create stream s as select * from table ^t': 'select from a table',
+    'create stream s as select * from table ^t': 'needs "create table"',
     'create stream s as select * from ^s': 'earlier outputs',
     'create stream ^total as select * from t': 'already creates',
     'create stream ^s as select count(*) from t': 'create table',

@@ -1,7 +1,7 @@
 /** Generates the topics of a shop, and runs queries over them with the built-in engine. */
 import { FetchedRecord } from '../../../lib/sql/fetched-record.ts'
 import { parseQuery } from '../../../lib/sql/parser.ts'
-import { jsonText } from '../../../lib/sql/values.ts'
+import { jsonText } from '../../../lib/values/value.ts'
 import { QueryRun } from '../../../lib/tools/sql/query-run.ts'
 import type { Seeded } from '../../support/seed.ts'
 
@@ -90,7 +90,7 @@ export function storedResult(
 ): { readonly lines: string[]; readonly warnings: readonly string[] } {
   const query = parseQuery(text)
   const run = new QueryRun(query, start)
-  for (const record of fetched(query.join?.source.topic ?? '', topics)) run.addJoined(record)
+  for (const record of fetched(query.joins[0]?.source.topic ?? '', topics)) run.addJoined(record)
   for (const record of fetched(query.source.topic, topics)) run.add(record)
   return { lines: run.finish().map(jsonText), warnings: run.compiled.warnings }
 }

@@ -5,7 +5,7 @@ import type { SqlRecord } from '../../../lib/sql/rows.ts'
 import { parseQuery } from '../../../lib/sql/parser.ts'
 import { QueryRun } from '../../../lib/tools/sql/query-run.ts'
 import { SqlError } from '../../../lib/sql/syntax.ts'
-import { parseJson, type Value } from '../../../lib/sql/values.ts'
+import { jsonOrText, type Value } from '../../../lib/values/value.ts'
 import { assertMatch } from '../../support/assertions.ts'
 
 const now = Date.parse('2026-12-18T12:00:00Z')
@@ -153,7 +153,7 @@ t.test('queries follow SQL semantics', (t) => {
 
 t.test('integers beyond double precision are compared numerically', (t) => {
   const ids = ['9999999999999999', '-5000000000000000000', '10000000000000000', '7']
-  const records = ids.map((id) => record(parseJson(`{"id":${id}}`)))
+  const records = ids.map((id) => record(jsonOrText(`{"id":${id}}`)))
   const [first = '', least, greatest] = ids
   t.strictSame(result('select max(id) a, min(id) b from orders', records), [{ a: greatest, b: least }])
   t.strictSame(result(`select id from orders where id > ${first}`, records), [{ id: greatest }])
@@ -266,7 +266,7 @@ t.test('query errors have a helpful message and point to the offending text', (t
 
 t.test('integers beyond double precision are parsed as strings', (t) => {
   t.strictSame(
-    parseJson('{"id":9007199254740993,"text":"a 9007199254740993","n":0.30000000000000004,"m":[-12345678901234567]}'),
+    jsonOrText('{"id":9007199254740993,"text":"a 9007199254740993","n":0.30000000000000004,"m":[-12345678901234567]}'),
     {
       id: '9007199254740993',
       text: 'a 9007199254740993',

@@ -40,7 +40,7 @@ t.test('the error names the unsupported construct', async (t) => {
     'select id from t asof left join u on a = u.b': /^"asof left join" is not supported/,
     'select id from t, u': /^A list of topics/,
     'select id from t join u using (id)': /^"using"/,
-    'select id from t join u on a = b join v on a = c': /^Joins of more than two topics/,
+    'select id from t join u on v.a = u.b join v on a = v.c': /^"v" must be joined before/,
     'select distinct on (id) note from t': /^"distinct on"/,
     'select top 5 id from t': /^"top" .* "limit 10"/,
     'select id from t order by id nulls last': /^"nulls last"/,
@@ -60,7 +60,7 @@ t.test('the keywords of unsupported constructs are still valid as identifiers', 
     {
       items: [{ name: 'interval' }, { name: 'top' }, { name: 'filter' }],
       source: { name: 'full' },
-      join: { isLeft: true },
+      joins: [{ isLeft: true }],
     },
   )
 })

@@ -5,8 +5,9 @@ import { type CsvTable, readTable } from '../shared/csv-table.ts'
 import { say } from '../shared/output.ts'
 import { checkNumbers } from './csv-numbers.ts'
 import type { ProduceFlags } from './flags.ts'
+import type { FormsOf } from '../shared/csv-cells.ts'
 
-type CsvFlags = Pick<ProduceFlags, 'keyField' | 'keepFormats'>
+type CsvFlags = Pick<ProduceFlags, 'keyField' | 'keepFormats'> & { readonly formsOf?: FormsOf | undefined }
 
 /** A row as a JSON object. `key` is undefined without a key column, and null for an empty cell. */
 export interface CsvRecord {
@@ -28,13 +29,13 @@ export async function readCsv(file: string, flags: CsvFlags): Promise<readonly C
 /** Converts the text of a file, and reports everything that it leaves out. Throws Failure. */
 export function csvInput(
   text: string,
-  { keyField, keepFormats }: CsvFlags,
+  { keyField, keepFormats, formsOf }: CsvFlags,
   warn: (note: string) => void,
 ): readonly CsvRecord[] {
   const notes: string[] = []
-  const table = readTable(text, (note) => notes.push(note))
+  const table = readTable(text, (note) => notes.push(note), formsOf)
   checkShape(table)
-  if (keepFormats !== true) checkNumbers(table)
+  if (keepFormats !== true) checkNumbers(table, formsOf)
   for (const note of notes) warn(note)
   if (table.skippedLines.length > 0)
     warn(`the header is in line ${table.headerLine}, and the lines above it are not sent.`)

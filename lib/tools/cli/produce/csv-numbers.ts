@@ -1,6 +1,7 @@
 /** Detects numbers that a spreadsheet has saved in their display format, which would change the type of a field. */
 import { usageFailure } from '../../common/failure.ts'
 import type { CsvTable } from '../shared/csv-table.ts'
+import type { FormsOf } from '../shared/csv-cells.ts'
 
 const plain = /^[-+]?\d+(\.\d+)?$/
 /** A number with thousands separators, a decimal comma, a currency, a percent sign or an accountant's minus. */
@@ -9,8 +10,9 @@ const ipAddress = /^\d+(\.\d+){3}$/
 const spreadsheetError = /^#(DIV\/0!|N\/A|NAME\?|NUM!|REF!|VALUE!)$/
 
 /** Throws Failure for a column of numbers that would be sent as text, or might be sent with other values. */
-export function checkNumbers({ names, textColumns, delimiter, rows }: CsvTable): void {
+export function checkNumbers({ names, textColumns, delimiter, rows }: CsvTable, formsOf?: FormsOf): void {
   for (const [index, name] of names.entries()) {
+    if (formsOf?.(name)?.includes('number') === false) continue
     const cells = rows.map((row) => row.cells[index] ?? '')
     const cell = textColumns.includes(name)
       ? formattedCell(cells)

@@ -10,9 +10,16 @@ import { schemaToRegister } from '../schema/file-plan.ts'
 import { encodingAdvice, utf8Problem } from '../../common/text-encoding.ts'
 import type { ProduceFlags } from './flags.ts'
 import type { PlainCodec } from '../../../client/schemas/plain-codec.ts'
+import type { FormsOf } from '../shared/csv-cells.ts'
+import { afterEncoding } from '../../../values/headers.ts'
+import { say } from '../shared/output.ts'
 
-/** Encodes the record of one line. Throws Failure. */
-export type RecordEncoder = (record: ProducerRecord, lineNumber: number) => ProducerRecord
+/** The encoder for the records of one command. */
+export interface RecordEncoder {
+  /** Encodes the record of one line. Throws Failure. */
+  readonly encode: (record: ProducerRecord, lineNumber: number) => ProducerRecord
+  readonly formsOf: FormsOf
+}
 
 /** Fetches or registers the schemas that the flags name. Throws Failure. */
 export async function openRecordEncoder(
@@ -42,11 +49,15 @@ export async function openRecordEncoder(
     plain ??
     (hasValueFlag || keySubject === undefined ? await open({ subject, version, register, message }) : undefined)
   const keys = keySubject === undefined ? undefined : await open({ subject: keySubject })
-  return (record, line) => ({
-    ...record,
-    key: encoded(keys, record.key ?? null, `the key of line ${line}`),
-    value: encoded(values, record.value, `line ${line}`),
-  })
+  return {
+    encode: (record, line) => ({
+      ...record,
+      key: encoded(keys, record.key ?? null, `the key of line ${line}`),
+      value: encoded(values, record.value, `line ${line}`),
+      headers: afterEncoding(record.headers ?? [], { key: keys !== undefined, value: values !== undefined }),
+    }),
+    formsOf: (field) => values?.formsOf(field),
+  }
 }
 
 /** A null key or value stays null. */
@@ -60,7 +71,9 @@ function encoded(
   const invalid = utf8Problem(bytes)
   if (invalid !== undefined) throw usageFailure(`${subject} ${invalid.text}.`, encodingAdvice)
   try {
-    return encoder.encodeText(bytes.toString())
+    return encoder.encodeText(bytes.toString(), (warning) =>
+      say(`samsa: ${subject}, and possibly later lines: ${warning}`),
+    )
   } catch (error) {
     if (!(error instanceof ValueError)) throw error
     throw usageFailure(`${subject} does not match schema ${encoder.id}. ${error.message}`)

@@ -171,10 +171,15 @@ async function sendAll(
   if (files.length === 0 && process.stdin.isTTY) say(`Type one record per line, and end with Ctrl-D.`)
   for (const file of files.length === 0 ? ['-'] : files) {
     if (flags.input === 'csv') {
-      for (const { line, key, value } of await (await import('./csv-input.ts')).readCsv(file, flags)) {
+      const rows = await (await import('./csv-input.ts')).readCsv(file, { ...flags, formsOf: encoder?.formsOf })
+      // All rows are encoded first, so that a file with an invalid row sends nothing.
+      const records = rows.map(({ line, key, value }) => {
         const record = { ...read(value, line), value, ...(key === undefined ? {} : { key }) }
-        await producer.append(topic, encoder?.(record, line) ?? record)
-        await pace.sent(value.length)
+        return encoder?.encode(record, line) ?? record
+      })
+      for (const record of records) {
+        await producer.append(topic, record)
+        await pace.sent(record.value?.length ?? 0)
         if (tally.failure !== undefined) return
       }
       continue
@@ -191,7 +196,7 @@ async function sendAll(
         const record = read(line, batch.first + index)
         // A blank line is not JSON, so it holds no record to encode.
         if (record === undefined || (encoder !== undefined && line.length === 0)) continue
-        const room = producer.append(topic, encoder?.(record, batch.first + index) ?? record)
+        const room = producer.append(topic, encoder?.encode(record, batch.first + index) ?? record)
         if (room !== undefined) await room
         const turn = pace.sent(line.length)
         if (turn !== undefined) await turn

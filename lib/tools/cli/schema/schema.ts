@@ -4,7 +4,7 @@ import { type CheckResult, RegistryClient, subjectPath } from '../../../client/s
 import { listSubjects } from '../../../client/schemas/subject-list.ts'
 import { urlTransport } from '../../../client/schemas/transport.ts'
 import { plural } from '../../../common/quantities.ts'
-import { formatExactJson, parseExactJson } from '../../../schema/json.ts'
+import { formatExactJson, parseExactJson } from '../../../values/json-tree.ts'
 import { exit, usageFailure } from '../../common/failure.ts'
 import { findingsOf, newImports, registerImports, type SchemaPlan } from '../../common/schema-plan.ts'
 import { planFile } from './file-plan.ts'

@@ -2,6 +2,7 @@
 import { repeatedIn } from '../../../common/lists.ts'
 import { usageFailure } from '../../common/failure.ts'
 import { csvRecords } from '../../connect/connectors/files/csv.ts'
+import { type FormsOf, typedCells } from './csv-cells.ts'
 
 interface Row {
   readonly line: number
@@ -24,7 +25,7 @@ export interface CsvTable {
 }
 
 /** Reads a table, with one JSON object for each row below the header. Throws Failure. */
-export function readTable(content: string, warn: (note: string) => void): CsvTable {
+export function readTable(content: string, warn: (note: string) => void, formsOf?: FormsOf): CsvTable {
   const text = content.includes('\n') ? content : content.replaceAll('\r', '\n')
   // Excel names the delimiter in an optional first line.
   const declared = /^"?sep=(.)/i.exec(text)?.[1]
@@ -60,12 +61,16 @@ export function readTable(content: string, warn: (note: string) => void): CsvTab
     const cells = body.map((row) => row.cells[index] ?? '')
     if (name === '') return []
     const values = jsonValues(cells, delimiter)
+    const forms = formsOf?.(name)
+    if (forms !== undefined)
+      return [{ name, key: JSON.stringify(name), values: typedCells(name, cells, values, forms, warn) }]
     const odd = cells.findIndex((cell) => !/^-?\d*([.,]\d\d?)?$/.test(cell))
     if (values[odd]?.startsWith('"') === true && cells.some((cell) => /^-?\d+([.,]\d+)?$/.test(cell)))
       warn(`column "${name}" is sent as text, because ${values[odd]} in line ${body[odd]?.line} is not a plain number.`)
     return [{ name, key: JSON.stringify(name), values }]
   })
-  const jsonAt = (index: number): string => `{${columns.map(({ key, values }) => `${key}:${values[index]}`).join(',')}}`
+  const jsonAt = (index: number): string =>
+    `{${columns.flatMap(({ key, values }) => (values[index] === undefined ? [] : `${key}:${values[index]}`)).join(',')}}`
   return {
     names,
     delimiter,

@@ -6,6 +6,7 @@ import { namesSchema, type RecordPart, type SchemaId } from '../../../client/sch
 import { failureOf } from '../../common/failure.ts'
 import { visible } from '../../common/visible-text.ts'
 import { say } from './output.ts'
+import type { Reading } from '../../../schema/types.ts'
 
 /** The maximum number of schema ids for which a decoding problem is reported. */
 const maxWarnings = 10
@@ -31,13 +32,18 @@ export function withRawFallback(decode: ChunkDecoder, isTolerable: (error: unkno
 }
 
 /** Returns a decoder that loads its code and contacts the registry only when a record has a schema id. */
-export function chunkDecoder(cluster: Cluster, registryUrl: string | undefined, timeoutMs: number): ChunkDecoder {
+export function chunkDecoder(
+  cluster: Cluster,
+  registryUrl: string | undefined,
+  timeoutMs: number,
+  readingOf?: (topic: string) => Promise<Reading | undefined>,
+): ChunkDecoder {
   let decoder: SchemaDecoder | undefined
   const reported = new Set<SchemaId>()
   return async ({ topic, partition, records }) => {
     if (!records.some(namesSchema)) return records
     decoder ??= (await import('../../../client/schemas/open-registry.ts')).openDecoder(cluster, registryUrl, timeoutMs)
-    const decoded = await decoder.decode(topic, records)
+    const decoded = await decoder.decode(topic, records, undefined, await readingOf?.(topic))
     const report = (part: RecordPart, offset: number, id: SchemaId, problem: string): void => {
       if (reported.has(id) || reported.size >= maxWarnings) return
       reported.add(id)

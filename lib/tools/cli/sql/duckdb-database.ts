@@ -4,8 +4,9 @@ import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createRequire } from 'node:module'
 import type * as DuckDb from '@duckdb/node-api'
-import { ExactNumber } from '../../../sql/numbers.ts'
-import { dateOf, timeAt, type Value } from '../../../sql/values.ts'
+import { ExactNumber } from '../../../values/numbers.ts'
+import { dateOf, timeAt } from '../../../values/times.ts'
+import type { Value } from '../../../values/value.ts'
 import { exit, Failure, systemCode } from '../../common/failure.ts'
 
 /** The module `@duckdb/node-api`. */

@@ -28,19 +28,30 @@ export function prepareDuckDb(given: string, { follow, since }: SqlFlags): Execu
     const terminated = onInterrupt(() => reader.ended.abort(), ['SIGTERM'])
     try {
       await withDatabase(library, signal, async (connection) => {
-        await loadTopics(connection, reader, text, await topicsIn(connection, text, topics), sinceMs)
+        const loaders = await loadTopics(connection, reader, text, await topicsIn(connection, text, topics), sinceMs)
         signal.throwIfAborted()
         progress.show(() => 'Running the query')
-        const result = await connection.stream(text).finally(() => progress.clear())
-        const names = result.deduplicatedColumnNames()
-        for await (const rows of result.yieldRows()) {
-          signal.throwIfAborted()
-          await output.write(
-            rows.map((row) =>
-              Object.fromEntries(names.map((name, index) => [name, fromDuckDb(library, row[index] ?? null)])),
-            ),
-          )
+        let hasPrinted = false
+        const run = async (): Promise<void> => {
+          const result = await connection.stream(text).finally(() => progress.clear())
+          const names = result.deduplicatedColumnNames()
+          for await (const rows of result.yieldRows()) {
+            signal.throwIfAborted()
+            hasPrinted = true
+            await output.write(
+              rows.map((row) =>
+                Object.fromEntries(names.map((name, index) => [name, fromDuckDb(library, row[index] ?? null)])),
+              ),
+            )
+          }
         }
+        // Captured times are numbers for a query that is valid with numbers, and times for any other query.
+        await run().catch(async (error: unknown) => {
+          const conversions = loaders.flatMap(({ timeConversion }) => timeConversion ?? [])
+          if (hasPrinted || conversions.length === 0 || !/(Binder|Conversion) Error/.test(String(error))) throw error
+          await connection.run(conversions.join(';'))
+          await run()
+        })
         await output.end()
       })
     } catch (error) {
@@ -58,14 +69,18 @@ async function loadTopics(
   text: string,
   uses: readonly TopicUse[],
   sinceMs: number,
-): Promise<void> {
+): Promise<readonly TableLoader[]> {
+  const loaders: TableLoader[] = []
   const startOf = ({ isTable }: TopicUse): number => (isTable ? -Infinity : sinceMs)
   const ranges = await Promise.all(uses.map((use) => reader.rangesOf(use.topic, startOf(use))))
   for (const [index, use] of uses.entries()) {
-    const warnings = await new TableLoader(use, text).load(connection, reader.stored(ranges[index] ?? []), startOf(use))
+    const loader = new TableLoader(use, text)
+    loaders.push(loader)
+    const warnings = await loader.load(connection, reader.stored(ranges[index] ?? []), startOf(use))
     reader.ended.signal.throwIfAborted()
     for (const warning of warnings) sayWarning(warning)
   }
+  return loaders
 }
 
 /** The parts of DuckDB's syntax tree that name tables. */

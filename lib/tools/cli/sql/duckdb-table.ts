@@ -1,12 +1,14 @@
 /** Loads the records of a topic into a typed table of DuckDB. */
 import type { DuckDBAppender, DuckDBConnection } from '@duckdb/node-api'
 import type { ConsumedRecord, RecordChunk } from '../../../client/consumer/fetched-batches.ts'
-import { FetchedRecord, valueOf } from '../../../sql/fetched-record.ts'
+import { FetchedRecord } from '../../../sql/fetched-record.ts'
 import { storedKeyOf } from '../../../sql/rows.ts'
-import { jsonOrText, jsonText, parseTypedJson, textOf, type Value } from '../../../sql/values.ts'
+import { jsonOrText, jsonText, longNumbers, type Value } from '../../../values/value.ts'
+import { textOf } from '../../../sql/values.ts'
 import { newObservations, problemTexts, reporter } from '../../../sql/warnings.ts'
 import { ColumnType, type Structure } from '../../sql/duckdb/column-type.ts'
 import { latestSchema, mentions, quotedName } from '../../sql/duckdb/query-text.ts'
+import { ownFields } from '../../../sql/paths.ts'
 
 /** A topic that a query reads. With `isTable`, the query reads the latest record of each key. */
 export interface TopicUse {
@@ -15,7 +17,7 @@ export interface TopicUse {
 }
 
 /** The built-in columns that are typed like fields. */
-const typedColumns = ['_key', '_headers'] as const
+const typedColumns = ['_key', '_headers', '_message'] as const
 
 /** As in `LatestRecords`, offsets order the records of one partition, and timestamps order partitions. */
 const latestRecords = `(
@@ -84,19 +86,33 @@ export class TableLoader {
       if (path.length === 0 || /(?<!count\()\*/i.test(this.#query) || mentions(this.#query, column))
         warnings.push(`"${path.join('.') || column}" of "${topic}" ${problem}`)
     })
-    await connection.run(`create table ${isTable ? latestSchema : 'main'}.${quotedName(topic)} as
+    await connection.run(`create table ${this.#name} as
       select ${columns.join()} from ${isTable ? latestRecords : 'staging.records'}; drop table staging.records`)
     return warnings
   }
 
+  get #name(): string {
+    return `${this.#use.isTable ? latestSchema : 'main'}.${quotedName(this.#use.topic)}`
+  }
+
+  /** Returns the statement that converts the loaded counts of time units to times, if the table has any. */
+  get timeConversion(): string | undefined {
+    const columns = this.#types.fields.timeFields().map(([name, expression]) => `${expression} as ${name}`)
+    if (columns.length === 0) return undefined
+    return `create or replace table ${this.#name} as select * replace (${columns.join()}) from ${this.#name}`
+  }
+
   #append(appender: DuckDBAppender, chunk: RecordChunk, record: ConsumedRecord): void {
     const fetched = new FetchedRecord(chunk, record)
-    const value = valueOf(record, parseTypedJson)
+    const value = fetched.read(longNumbers)
     const hasFields = isObject(value)
     this.#hasObjects ||= hasFields
     this.#hasOthers ||= !hasFields && value !== null
     const original = hasFields ? record.value?.toString().trimStart() : undefined
-    const own = this.#typedColumns.map((name) => [name, name === '_key' ? keyValue(fetched.key) : fetched.headers])
+    const own = this.#typedColumns.map((name) => [
+      name,
+      name === '_key' ? keyValue(fetched.key) : ownFields.get(name)?.(fetched),
+    ])
     const strings = [
       this.#use.isTable ? JSON.stringify(storedKeyOf(fetched)) : null,
       value === null ? null : typedJson(this.#types.fields, hasFields ? value : { value }, original),
@@ -120,6 +136,7 @@ export class TableLoader {
     const builtIn = Object.entries({
       _key: typedColumn('_key'),
       _headers: typedColumn('_headers'),
+      _message: typedColumn('_message'),
       _value: 'original',
       _time: 'try(make_timestamptz(ms::bigint * 1000))',
       _topic: `'${this.#use.topic}'`,
@@ -132,7 +149,7 @@ export class TableLoader {
 
 /** Parses a key that is a JSON object, so that `_key.id` works. */
 function keyValue(key: Value): Value {
-  return typeof key === 'string' && key.startsWith('{') ? jsonOrText(key, parseTypedJson) : key
+  return typeof key === 'string' && key.startsWith('{') ? jsonOrText(key, longNumbers) : key
 }
 
 /** Widens a type for a value, and returns the JSON that DuckDB reads. */

@@ -37,12 +37,17 @@ class Follower {
 
   async follow(): Promise<void> {
     const [run, reader] = [this.#run, this.#reader]
-    const { query, join, firstTimestamp, grouping } = run.compiled
+    const { query, joins, firstTimestamp, grouping } = run.compiled
     const first = await reader.rangesOf(query.source.topic, firstTimestamp)
-    const second = join === undefined ? [] : await reader.rangesOf(join.source.topic)
-    const isSelfJoin = join?.source.topic === query.source.topic
-    const ends = isSelfJoin ? second.map((range, index) => ({ ...range, to: first[index]?.to ?? 0 })) : second
-    for await (const chunk of reader.stored(ends)) this.#add(1, chunk)
+    // A topic that is read several times has the same end each time, so that its new records are fetched only once.
+    const ends = new Map([[query.source.topic, first]])
+    for (const { source, side } of joins) {
+      const [whole, known] = [await reader.rangesOf(source.topic), ends.get(source.topic)]
+      const ranges =
+        known === undefined ? whole : whole.map((range, index) => ({ ...range, to: known[index]?.to ?? 0 }))
+      ends.set(source.topic, known ?? whole)
+      for await (const chunk of reader.stored(ranges)) this.#add(side, chunk)
+    }
     for await (const chunk of reader.stored(first)) {
       this.#add(0, chunk)
       if (grouping === undefined) await this.#print(performance.now())
@@ -50,7 +55,7 @@ class Follower {
     if (!reader.ended.signal.aborted) run.caughtUp()
     const { missingFields } = run.compiled
     if (missingFields !== undefined) sayWarning(missingFields)
-    await Promise.all([this.#readLive(isSelfJoin ? first : [...first, ...second]), this.#printPeriodically()])
+    await Promise.all([this.#readLive([...ends.values()].flat()), this.#printPeriodically()])
     await this.#print(Infinity)
     for (const warning of run.compiled.warnings) if (warning !== missingFields) sayWarning(warning)
   }
@@ -62,10 +67,10 @@ class Follower {
   }
 
   async #readLive(ranges: readonly Range[]): Promise<void> {
-    const { source, join } = this.#run.compiled.query
+    const { query, joins } = this.#run.compiled
     for await (const chunk of this.#reader.after(ranges)) {
-      if (chunk.topic === join?.source.topic) this.#add(1, chunk)
-      if (chunk.topic === source.topic) this.#add(0, chunk)
+      for (const { source, side } of joins) if (chunk.topic === source.topic) this.#add(side, chunk)
+      if (chunk.topic === query.source.topic) this.#add(0, chunk)
       // A slow reader of the output must not make rows pile up in memory.
       await this.#printing
     }

@@ -1,7 +1,8 @@
 /** Prints rows: as a table on a terminal, as lines of JSON elsewhere. */
 import { ByteOutput } from '../../common/byte-output.ts'
 import type { ResultRow } from '../../sql/compiled-query.ts'
-import { isNumeric, jsonText, textOf } from '../../../sql/values.ts'
+import { isNumeric, jsonText } from '../../../values/value.ts'
+import { textOf } from '../../../sql/values.ts'
 import { cutOff, say, styled, terminalWidth } from '../shared/output.ts'
 import { visible } from '../../common/visible-text.ts'
 import type { TopicReader } from './topic-reader.ts'

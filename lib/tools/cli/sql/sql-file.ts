@@ -3,15 +3,16 @@ import { createTopics } from '../../../client/admin/topics.ts'
 import { describeConfigs } from '../../../client/admin/configs.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { ResponseError } from '../../../client/errors.ts'
-import { openDecoder } from '../../../client/schemas/open-registry.ts'
-import type { SchemaDecoder } from '../../../client/schemas/schema-decoder.ts'
-import { locate, type Span, SqlError, type Statement } from '../../../sql/syntax.ts'
+import { SchemaDecoder } from '../../../client/schemas/schema-decoder.ts'
+import { locate, sourcesOf, type Span, SqlError, type Statement } from '../../../sql/syntax.ts'
 import { type Failure, failureOf, usageFailure } from '../../common/failure.ts'
 import { readText } from '../../common/input.ts'
 import { visible } from '../../common/visible-text.ts'
 import { inSqlTerms } from '../../sql/continuous/query-steps.ts'
-import { sqlPrograms } from '../../streams/sql-programs.ts'
+import { type SqlDeps, sqlPrograms } from '../../streams/sql-programs.ts'
 import { say } from '../shared/output.ts'
+import { openRegistry } from '../../../client/schemas/open-registry.ts'
+import { writerOf } from '../../sql/continuous/dataflow.ts'
 
 /** Compiles all statements of a file. With `only`, `prepare` covers only that statement. Throws Failure. */
 export async function loadSqlFile(file: string, only: string | undefined) {
@@ -23,19 +24,24 @@ export async function loadSqlFile(file: string, only: string | undefined) {
       advice: [excerpt, failure.advice ?? []].flat().join('\n'),
     })
   }
-  let decoder: SchemaDecoder | undefined
+  let schemas: ReturnType<SqlDeps['schemas']>
   try {
     const queries = sqlPrograms(text, {
-      decoder: () => decoder,
+      schemas: () => schemas,
       onWarning: (warning, name) => say(`${name}: Warning: ${visible(warning)}`),
     })
     const statements = queries.map(({ statement }) => statement).filter(({ topic }) => topic === (only ?? topic))
     return {
       graphs: queries.map(({ program }) => program.graph),
+      statements: queries.map(({ statement }) => statement),
       reword: inSqlTerms,
       async prepare(cluster: Cluster, registryUrl: string | undefined, timeoutMs: number): Promise<void> {
-        decoder = openDecoder(cluster, registryUrl)
+        const registry = openRegistry(cluster, registryUrl)
+        schemas = { registry, decoder: new SchemaDecoder(registry, cluster.deps.clock) }
         const partitions = await outputPartitions(cluster, statements, timeoutMs, located)
+        for (const { topic, query } of statements)
+          if (query.source.isTable && writerOf(query.source, statements) === undefined)
+            await warnUnlessCompacted(cluster, topic, query.source.topic, timeoutMs)
         for (const statement of statements)
           await createOutput(cluster, statement, partitions.get(statement.topic) ?? 1, timeoutMs).catch(
             (error: unknown) => {
@@ -58,7 +64,7 @@ async function outputPartitions(
 ): Promise<ReadonlyMap<string, number>> {
   const counts = new Map<string, number>()
   for (const { topic, query } of statements) {
-    for (const source of [query.source, query.join?.source ?? []].flat()) {
+    for (const source of sourcesOf(query)) {
       if (counts.has(source.topic)) continue
       const { partitions } = await cluster
         .retry(timeoutMs, () => cluster.topic(source.topic))
@@ -79,7 +85,8 @@ async function createOutput(
   timeoutMs: number,
 ): Promise<void> {
   const { topics } = await cluster.retry(timeoutMs, () => cluster.metadata([name]))
-  if (topics[0]?.error === 'NONE') return kind === 'table' ? warnUnlessCompacted(cluster, name, timeoutMs) : undefined
+  if (topics[0]?.error === 'NONE')
+    return kind === 'table' ? warnUnlessCompacted(cluster, name, name, timeoutMs) : undefined
   const configs = kind === 'table' ? { 'cleanup.policy': 'compact' } : {}
   for (const { error } of await createTopics(
     cluster,
@@ -95,7 +102,7 @@ async function createOutput(
   say(`${name}: Created topic "${name}". ${policy}`)
 }
 
-async function warnUnlessCompacted(cluster: Cluster, name: string, timeoutMs: number): Promise<void> {
+async function warnUnlessCompacted(cluster: Cluster, program: string, name: string, timeoutMs: number): Promise<void> {
   const configs = await describeConfigs(cluster, { type: 'topic', name }, timeoutMs, ['cleanup.policy']).catch(
     (error: unknown) => {
       // Writing to a topic does not require the permission to read its configs.
@@ -104,5 +111,7 @@ async function warnUnlessCompacted(cluster: Cluster, name: string, timeoutMs: nu
     },
   )
   if (configs.some(({ value }) => value === 'delete'))
-    say(`${name}: Warning: the existing topic "${name}" is not compacted, so its retention also deletes current rows.`)
+    say(
+      `${program}: Warning: the existing topic "${name}" is not compacted, so its retention also deletes current rows.`,
+    )
 }

@@ -70,12 +70,12 @@ async function readStored(
   reader: TopicReader,
   output: ResultOutput,
 ): Promise<void> {
-  const { query, join, firstTimestamp } = run.compiled
+  const { query, joins, firstTimestamp } = run.compiled
   const ranges = await reader.rangesOf(query.source.topic, firstTimestamp)
-  if (join !== undefined)
+  for (const join of joins)
     for await (const chunk of reader.stored(await reader.rangesOf(join.source.topic))) {
       memory.check()
-      for (const record of chunk.records) run.addJoined(new FetchedRecord(chunk, record))
+      for (const record of chunk.records) run.addJoined(new FetchedRecord(chunk, record), join.side)
     }
   for await (const chunk of reader.stored(ranges)) {
     memory.check()

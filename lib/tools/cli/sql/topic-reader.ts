@@ -5,8 +5,11 @@ import { type Range, rangesFrom, readRanges, wholeRanges } from '../../../client
 import { isWithoutRegistry } from '../../../client/schemas/errors.ts'
 import { count } from '../../../common/quantities.ts'
 import { failureOf } from '../../common/failure.ts'
-import { Progress } from '../shared/output.ts'
-import { type ChunkDecoder, chunkDecoder, withRawFallback } from '../shared/record-decoding.ts'
+import { Progress, say } from '../shared/output.ts'
+import { chunkDecoder, type ChunkDecoder, withRawFallback } from '../shared/record-decoding.ts'
+import type { Reading } from '../../../schema/types.ts'
+import { queryReading } from '../../../client/schemas/query-reading.ts'
+import { visible } from '../../common/visible-text.ts'
 
 /** A reader that stops when `ended` is aborted. */
 export class TopicReader {
@@ -19,7 +22,19 @@ export class TopicReader {
     this.cluster = cluster
     this.ended = ended
     this.#timeoutMs = timeoutMs
-    this.#decode = withRawFallback(chunkDecoder(cluster, registryUrl, timeoutMs), isWithoutRegistry)
+    const readings = new Map<string, Reading | undefined>()
+    const readingOf = async (topic: string): Promise<Reading | undefined> => {
+      if (!readings.has(topic)) {
+        const registry = (await import('../../../client/schemas/open-registry.ts')).openRegistry(
+          cluster,
+          registryUrl,
+          timeoutMs,
+        )
+        readings.set(topic, await queryReading(registry, topic, (text) => say(`samsa: ${visible(text)}`)))
+      }
+      return readings.get(topic)
+    }
+    this.#decode = withRawFallback(chunkDecoder(cluster, registryUrl, timeoutMs, readingOf), isWithoutRegistry)
   }
 
   async topics(): Promise<Awaited<ReturnType<Cluster['metadata']>>['topics']> {

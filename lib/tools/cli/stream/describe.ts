@@ -50,6 +50,8 @@ function stepText(step: Step): string | undefined {
   switch (kind) {
     case 'process':
       return step.label
+    case 'stateful':
+      return `maintain ${name}`
     case 'stream':
     case 'table':
     case 'to':

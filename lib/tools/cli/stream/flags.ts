@@ -14,6 +14,7 @@ export const declareStreamRun = (stream: CliCommand) =>
     .option(...onlyOption)
     .option('--processes <count>', 'number of processes; a process that crashes is restarted', integer(1, 64))
     .option('--standby', 'keep standby copies of the state of other processes, for fast failover')
+    .option('--accept-inputs', 'continue with a recreated table, or with offsets that the application did not commit')
     .option('--registry <url>', `for a .sql file, the ${registryOption[1]}`, registryOption[2])
     .clientOptions()
     .examples('samsa stream run fraud.js', 'samsa stream run fraud.js --processes 4', 'samsa stream run sales.sql')
@@ -41,6 +42,10 @@ export const declareStreamReset = (stream: CliCommand) =>
       new Option('--to <place>', 'where the application starts reading')
         .choices(['earliest', 'latest'])
         .default('earliest'),
+    )
+    .option(
+      '--keep-outputs',
+      'for a .sql file, keep the rows of its tables and the records of its intermediate streams',
     )
     .option('--execute', 'apply the reset; the application must be stopped')
     .dryRunOption('only show what would be deleted (the default)')

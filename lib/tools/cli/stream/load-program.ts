@@ -4,10 +4,13 @@ import { pathToFileURL } from 'node:url'
 import type { Cluster } from '../../../client/cluster.ts'
 import type { Graph } from '../../streams/core/graph.ts'
 import { exit, Failure, readFailure, systemCode, usageFailure } from '../../common/failure.ts'
+import type { Statement } from '../../../sql/syntax.ts'
 
 /** The programs of a file. A JavaScript file has one, and a SQL file has one for each statement. */
 export interface ProgramFile {
   readonly graphs: readonly Graph[]
+  /** All statements of a SQL file. */
+  readonly statements?: readonly Statement[]
   /** Prepares the cluster before the programs run. Throws Failure. */
   readonly prepare?: (cluster: Cluster, registryUrl: string | undefined, timeoutMs: number) => Promise<void>
   /** Adapts a message of the stream operators to the language of the file. */

@@ -12,11 +12,12 @@ import { loadPrograms } from './load-program.ts'
 import { runProcesses } from './processes.ts'
 import { startupFailure, warnOfMissingTransactions } from '../shared/startup-failure.ts'
 import { programFailure } from './program-failure.ts'
+import { sourcesOf } from '../../../sql/syntax.ts'
 
 /** Runs the application in this process, or in several child processes. */
 export async function streamRun(file: string, flags: StreamRunFlags): Promise<number> {
   const { processes = 1, standby = false, verbose = false, dir } = flags
-  const { graphs, prepare, reword = (text) => text } = await loadPrograms(file, flags.only)
+  const { graphs, statements = [], prepare, reword = (text) => text } = await loadPrograms(file, flags.only)
   if (processes > 1) return runProcesses(processes)
   keepHeapSmall()
   const ended = new AbortController()
@@ -36,6 +37,8 @@ export async function streamRun(file: string, flags: StreamRunFlags): Promise<nu
           cluster,
           stateFolder: join(dir, 'streams'),
           hasStandbys: standby,
+          acceptsInputs: flags.acceptInputs,
+          requiresOutputs: statements.some(({ query }) => sourcesOf(query).some(({ topic }) => topic === graph.name)),
           signal: ended.signal,
           say: (text) => say(`${graph.name}: ${reword(text)}`),
           onRetry: (error) => verbose && say(`${graph.name}: ${error.message} Retrying.`),

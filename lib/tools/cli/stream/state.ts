@@ -4,13 +4,13 @@ import type { Cluster } from '../../../client/cluster.ts'
 import { bytesJson } from '../../../client/consumer/record-json.ts'
 import { internalTopic } from '../../streams/plan.ts'
 import { readRows, type StoredRow } from '../../streams/state/stored-rows.ts'
-import { lastShapes } from '../../streams/worker/state-shapes.ts'
 import { type CommittedNotes, fetchNotes } from '../../streams/worker/task-notes.ts'
 import { exit, Failure } from '../../common/failure.ts'
 import type { ClientFlags } from '../shared/base-command.ts'
 import { print, printJson, table } from '../shared/output.ts'
 import { isoTime } from '../shared/time.ts'
 import { withCluster } from '../shared/with-cluster.ts'
+import { lastRun } from '../../streams/worker/state-shapes.ts'
 
 /**
  * Prints operator state for one key or all keys. It reads the changelog topics, so the application need not be running.
@@ -18,7 +18,7 @@ import { withCluster } from '../shared/with-cluster.ts'
 export async function streamState(name: string, key: string | undefined, flags: ClientFlags): Promise<number> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     const committed = await fetchNotes(cluster, name, timeoutMs)
-    const shapes = lastShapes(committed)
+    const shapes = lastRun(committed)?.shapes
     if (shapes === undefined)
       throw new Failure(exit.notFound, `application "${name}" has no state.`, {
         advice:

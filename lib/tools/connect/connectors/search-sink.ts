@@ -1,5 +1,5 @@
 /** Writes records to Elasticsearch or OpenSearch indexes. Accepts the configs of their Kafka Connect sinks. */
-import { formatJson } from '../json.ts'
+import { formatJson } from '../../../values/json.ts'
 import { plainText, toJson } from '../schema-json.ts'
 import { isFields } from '../transforms/definition.ts'
 import { defineSink, RetryError, setting, type Sink, type SinkContext, type SinkRecord } from '../types.ts'

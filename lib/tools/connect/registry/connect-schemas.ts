@@ -6,7 +6,7 @@ import type { DescField, DescMessage } from '@bufbuild/protobuf'
 import { logicalTypeOf } from '../../../schema/avro/logical-types.ts'
 import { AvroSchema } from '../../../schema/avro/schema.ts'
 import type { AvroType } from '../../../schema/avro/types.ts'
-import { valueOfJson } from '../../../schema/json.ts'
+import { valueOfJson } from '../../../values/json-tree.ts'
 import { type Keywords, type SchemaDocument, type Subschema, targetOf } from '../../../schema/json-schema/document.ts'
 import { JsonSchema } from '../../../schema/json-schema/schema.ts'
 import { decimalMessage } from '../../../schema/protobuf/known-files.ts'
@@ -83,7 +83,10 @@ class SchemaBuilder {
       }
     if (logical !== undefined && logical.digits <= 3)
       return logicalTypes[logical.kind === 'local-timestamp' ? 'timestamp' : logical.kind]
-    if (logical !== undefined) return logical.kind === 'timestamp' ? zonedTimestamp : { type: 'string' }
+    if (logical !== undefined)
+      return logical.kind === 'timestamp'
+        ? zonedTimestamp
+        : { type: 'string', declared: logical.kind.replace('local-', '') }
     if (type.kind === 'record')
       return this.#nested(type, () => ({
         type: 'struct',
@@ -106,8 +109,8 @@ class SchemaBuilder {
     if (typeName === 'google.type.Date') return logicalTypes.date
     if (typeName === 'google.type.TimeOfDay') return logicalTypes.time
     // The scale is part of each value and not of the schema, so the exact text is kept.
-    if (typeName === decimalMessage || /^google\.protobuf\.(?:Duration|FieldMask)$/.test(typeName))
-      return { type: 'string' }
+    if (typeName === decimalMessage) return { type: 'string', declared: 'decimal' }
+    if (/^google\.protobuf\.(?:Duration|FieldMask)$/.test(typeName)) return { type: 'string' }
     if (message.file.name === 'google/protobuf/wrappers' && fields[0] !== undefined) return this.#element(fields[0])
     if (typeName.startsWith('google.protobuf.')) return jsonText
     return this.#nested(message, () => ({

@@ -2,9 +2,9 @@
 import type { Cluster } from '../../../client/cluster.ts'
 import type { ConsumedRecord } from '../../../client/consumer/fetched-batches.ts'
 import type { SchemaType } from '../../../schema/types.ts'
-import type { DroppedTypes } from '../type-header.ts'
+import type { DroppedTypes } from '../../../values/types.ts'
 import { ConfigError, type Part } from '../types.ts'
-import type { RegistrySession, RegistrySettings } from './session.ts'
+import { RegistrySession, type RegistrySettings } from './session.ts'
 
 /** The schema types by the class names of their converters. */
 export const registryConverters: ReadonlyMap<string, SchemaType> = new Map([
@@ -12,6 +12,9 @@ export const registryConverters: ReadonlyMap<string, SchemaType> = new Map([
   ['ProtobufConverter', 'PROTOBUF'],
   ['JsonSchemaConverter', 'JSON'],
 ])
+
+/** SQL reads the logical types of an Avro schema, but not the annotations of a JSON Schema. */
+const droppedTypes = { AVRO: 'none', PROTOBUF: 'debezium', JSON: 'all' } as const
 
 /**
  * A converter for keys or values. Its `prepare` methods use the registry, and a failure there stops the task. The
@@ -48,7 +51,7 @@ export class RegistryConverter {
       setting('schema.registry.url'),
       setting('basic.auth.user.info') ?? setting('schema.registry.basic.auth.user.info'),
     )
-    this.droppedTypes = type === 'PROTOBUF' && (registers || !usesLatest) ? 'debezium' : 'none'
+    this.droppedTypes = registers || !usesLatest ? droppedTypes[type] : 'none'
     this.#settings = { type, part, url, choice: registers ? 'register' : usesLatest ? 'latest' : 'lookUp' }
   }
 
@@ -56,7 +59,11 @@ export class RegistryConverter {
     return (this.#session ?? (await this.#open(cluster))).prepareDecode(topic, record)
   }
 
-  async prepareEncode(cluster: Cluster, topic: string, part: Part): Promise<() => Buffer | null> {
+  async prepareEncode(
+    cluster: Cluster,
+    topic: string,
+    part: Part,
+  ): Promise<(warn?: (text: string) => void) => Buffer | null> {
     return (this.#session ?? (await this.#open(cluster))).prepareEncode(topic, part)
   }
 

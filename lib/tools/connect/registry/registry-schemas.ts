@@ -1,6 +1,6 @@
 /** Derives Avro, Protobuf and JSON schemas from Connect's schemas, with the attributes of Confluent's converters. */
 import type { SchemaType } from '../../../schema/types.ts'
-import { formatJson } from '../json.ts'
+import { formatJson } from '../../../values/json.ts'
 import { decimalName, logicalTypes } from '../schema-json.ts'
 import type { Schema } from '../types.ts'
 

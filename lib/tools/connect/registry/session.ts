@@ -6,8 +6,8 @@ import type { RegistryClient } from '../../../client/schemas/registry-client.ts'
 import { SchemaDecoder } from '../../../client/schemas/schema-decoder.ts'
 import { openEncoder, type SchemaEncoder } from '../../../client/schemas/schema-encoder.ts'
 import { framedPart, payloadStart, type RecordPart } from '../../../client/schemas/wire-format.ts'
-import { BoundedCache } from '../../../schema/bounded-cache.ts'
-import { parseExactJson } from '../../../schema/json.ts'
+import { BoundedCache } from '../../../common/bounded-cache.ts'
+import { parseExactJson } from '../../../values/json-tree.ts'
 import type { SchemaType } from '../../../schema/types.ts'
 import { perSchema } from '../schema-json.ts'
 import type { Part, Schema } from '../types.ts'
@@ -57,7 +57,10 @@ export class RegistrySession {
     }
   }
 
-  async prepareEncode(topic: string, { data, schema: given }: Part): Promise<() => Buffer | null> {
+  async prepareEncode(
+    topic: string,
+    { data, schema: given }: Part,
+  ): Promise<(warn?: (text: string) => void) => Buffer | null> {
     const { type, part, choice } = this.#settings
     if (data === null) return () => null
     const schema = given ?? (typeof data === 'string' ? optionalText : undefined)
@@ -69,7 +72,7 @@ export class RegistrySession {
     const key = `${topic} ${text}`
     const encoder = this.#encoders.get(key) ?? (await this.#openEncoder(`${topic}-${part}`, text))
     this.#encoders.set(key, encoder, key.length)
-    return () => encoder.encode(registryValue(choice === 'latest' ? encoder.schema.type : type, data, schema))
+    return (warn) => encoder.encode(registryValue(choice === 'latest' ? encoder.schema.type : type, data, schema), warn)
   }
 
   async #openEncoder(subject: string, text: string): Promise<SchemaEncoder> {

@@ -1,17 +1,12 @@
 /** Converts between Connect's data and the JSON form of Avro, Protobuf and JSON Schema values. */
-import {
-  formatExactJson,
-  isArray,
-  isObject,
-  type Json,
-  JsonNumber,
-  jsonOfValue,
-  valueOfJson,
-} from '../../../schema/json.ts'
+import { formatExactJson, isArray, isObject, type Json, jsonOfValue, valueOfJson } from '../../../values/json-tree.ts'
+import { JsonNumber } from '../../../values/json.ts'
 import type { SchemaType } from '../../../schema/types.ts'
-import { dateOf, dayMs, decimalName, logicalTypes } from '../schema-json.ts'
+import { dateOf, decimalName, logicalTypes } from '../schema-json.ts'
+import { dayMs } from '../../../values/times.ts'
 import type { Data, Schema } from '../types.ts'
 import { identifier } from './registry-schemas.ts'
+import { holdsDigits } from '../../../values/scalars.ts'
 
 /** The schema of a value that is kept as JSON text. */
 export const jsonText: Schema = {
@@ -32,7 +27,8 @@ export function dataOf(json: Json, schema: Schema | undefined): Data {
   if (name === logicalTypes.date.name || name === logicalTypes.timestamp.name || name === logicalTypes.time.name)
     return timeOf(valueOfJson(json), name)
   if (typeof json === 'string') return fromText(json, schema)
-  if (json instanceof JsonNumber && type === 'double') return Number(json.text)
+  if (json instanceof JsonNumber && type === 'double')
+    return holdsDigits('double', json.text) ? Number(json.text) : json
   if (isArray(json)) return json.map((item) => dataOf(item, schema.items))
   if (!isObject(json)) return valueOfJson(json) as Data
   if (fields === undefined)
@@ -84,7 +80,7 @@ function convert(format: SchemaType, data: Data | undefined, schema: Schema | un
     return new JsonNumber(data)
   }
   if (data instanceof Date || name === logicalTypes.time.name) return jsonOfValue(timeValue(format, Number(data), name))
-  if (typeof data !== 'object' || Buffer.isBuffer(data)) return jsonOfValue(data)
+  if (typeof data !== 'object' || data instanceof JsonNumber || Buffer.isBuffer(data)) return jsonOfValue(data)
   if (Array.isArray(data)) return data.map((item: Data) => convert(format, item, schema.items))
   const members = data as Readonly<Record<string, Data>>
   if (fields === undefined)

@@ -1,6 +1,6 @@
 /** The definition of a single message transform (SMT), and helpers for changing the fields of keys and values. */
 import type { ConfigValues } from '../../../config/define.ts'
-import { ExactNumber } from '../json.ts'
+import { JsonNumber } from '../../../values/json.ts'
 import { perSchema } from '../schema-json.ts'
 import type { ConnectRecord, Data, Field, Part, Schema, Settings } from '../types.ts'
 
@@ -51,7 +51,7 @@ export function isFields(data: Data | undefined): data is Fields {
     typeof data === 'object' &&
     data !== null &&
     !Array.isArray(data) &&
-    !((data as object) instanceof ExactNumber) &&
+    !((data as object) instanceof JsonNumber) &&
     !Buffer.isBuffer(data) &&
     !((data as object) instanceof Date)
   )

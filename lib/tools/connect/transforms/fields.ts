@@ -1,6 +1,7 @@
 /** Kafka Connect's transforms of keys and values. */
-import { ExactNumber } from '../json.ts'
-import { dayMs, logicalTypes, perSchema } from '../schema-json.ts'
+import { JsonNumber } from '../../../values/json.ts'
+import { dayMs } from '../../../values/times.ts'
+import { logicalTypes, perSchema } from '../schema-json.ts'
 import {
   ConfigError,
   type ConnectRecord,
@@ -10,7 +11,7 @@ import {
   type SchemaType,
   setting,
 } from '../types.ts'
-import { dateFormat } from './date-format.ts'
+import { dateFormat } from '../../../values/date-format.ts'
 import { defineForPart, entriesOf, type Entry, fieldSchemas, fieldsOf, isFields, withEntries } from './definition.ts'
 
 const optional = (type: SchemaType): Schema => ({ type, optional: true })
@@ -33,7 +34,7 @@ function pairs(name: string, members: readonly string[]): ReadonlyMap<string, st
 
 function castTo(data: Data, to: string): Data {
   if (data === null) return null
-  if (data instanceof ExactNumber)
+  if (data instanceof JsonNumber)
     return castTo(
       to === 'string'
         ? data.text
@@ -60,7 +61,7 @@ function castTo(data: Data, to: string): Data {
 
 function masked(data: Data, replacement: string | null): Data {
   if (typeof data === 'string') return replacement ?? ''
-  if (typeof data === 'number' || typeof data === 'bigint' || data instanceof ExactNumber)
+  if (typeof data === 'number' || typeof data === 'bigint' || data instanceof JsonNumber)
     return castTo(replacement ?? 0, 'float64')
   if (typeof data === 'boolean') return false
   if (data === null || data instanceof Date) return data && new Date(0)
@@ -120,7 +121,7 @@ const timestampConverter = defineForPart(
   },
   ({ field, 'target.type': type, format: pattern, 'unix.precision': precision }) => {
     if (type === 'string' && pattern === '') throw new ConfigError('target.type=string needs a format.')
-    const format = dateFormat(pattern)
+    const format = dateFormat(pattern, (message) => new ConfigError(message))
     const factor = perMs[precision as keyof typeof perMs]
     const convert = (data: Data, { schema }: Part): Data => {
       if (data === null) return null

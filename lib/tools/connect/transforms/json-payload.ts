@@ -1,6 +1,6 @@
 /** Expands the JSON payload of an outbox event into a struct, with a schema that is inferred as in Debezium. */
-import { isArray, isObject, type Json, JsonNumber, parseExactJson } from '../../../schema/json.ts'
-import { parseJson } from '../json.ts'
+import { isArray, isObject, type Json, parseExactJson } from '../../../values/json-tree.ts'
+import { JsonNumber, parseJson } from '../../../values/json.ts'
 import type { Data, Part, Schema } from '../types.ts'
 
 /**

@@ -5,6 +5,7 @@ import { ConfigError, type Part, type Schema, setting } from '../types.ts'
 import { defineTransform, fieldSchemas, fieldsOf, isFields } from './definition.ts'
 import { expandPayload } from './json-payload.ts'
 import { topicRouter } from './records.ts'
+import { parseTime } from '../../../common/time-text.ts'
 
 const settings = {
   'table.field.event.id': setting('string', 'id', 'The column for the header "id".'),
@@ -135,7 +136,15 @@ function envelope(members: readonly [Member, ...Member[]], identity: Pick<Schema
 function timestampOf({ data, schema }: Part): number | undefined {
   if (data === null) return undefined
   const perMs = schema?.name?.endsWith('MicroTimestamp') ? 1e3 : schema?.name?.endsWith('NanoTimestamp') ? 1e6 : 1
-  const ms = typeof data === 'string' ? Date.parse(data) : Math.floor(Number(data) / perMs)
+  const ms = typeof data === 'string' ? textTime(data) : Math.floor(Number(data) / perMs)
   if (Number.isSafeInteger(ms) && ms >= 0) return ms
   throw new TypeError(`"${plainText(data)}" is not a valid record timestamp.`)
+}
+
+/** Parses ISO 8601, and the other forms that JavaScript accepts. Text without a zone is in UTC. */
+function textTime(text: string): number {
+  return (
+    parseTime(text, NaN) ??
+    Date.parse(/(?:\dZ|UTC?|GMT|[ECMP][SD]T|:\d\d ?[+-]\d{4})\b/.test(text) ? text : `${text} UTC`)
+  )
 }

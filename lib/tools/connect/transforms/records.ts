@@ -1,7 +1,7 @@
 /** Transforms of whole records: topics, headers, keys, and Debezium's change events. */
 import { isDeepStrictEqual } from 'node:util'
 import { ConfigError, type ConnectRecord, type Data, type Header, setting } from '../types.ts'
-import { dateFormat } from './date-format.ts'
+import { dateFormat } from '../../../values/date-format.ts'
 import {
   defineTransform,
   entriesOf,
@@ -60,7 +60,7 @@ const timestampRouter = defineTransform(
     'timestamp.format': setting('string', 'yyyyMMdd', 'The format of the timestamp in the topic name.'),
   },
   ({ 'topic.format': target, 'timestamp.format': pattern }) => {
-    const { format } = dateFormat(pattern)
+    const { format } = dateFormat(pattern, (message) => new ConfigError(message))
     return (record) => {
       if (record.timestamp === undefined) throw new TypeError('The record has no timestamp.')
       const time = format(new Date(record.timestamp))

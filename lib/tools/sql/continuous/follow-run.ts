@@ -1,6 +1,6 @@
 /** Runs a `--follow` query on the stream operators, as one task whose state is in memory. */
 import type { Row, SqlRecord } from '../../../sql/rows.ts'
-import type { Query } from '../../../sql/syntax.ts'
+import { type Query, SqlError } from '../../../sql/syntax.ts'
 import { RecordError } from '../../streams/core/failures.ts'
 import type { Aggregation, Step } from '../../streams/core/graph.ts'
 import { MemoryState } from '../../streams/core/memory-state.ts'
@@ -19,7 +19,7 @@ import { checkContinuous } from './statement-rules.ts'
 import { unpack } from './stored-values.ts'
 
 const settings = { defaultGraceMs: 5000, isPartitioned: false }
-/** The task's only input, which carries all partitions of both topics. */
+/** The task's only input, which carries all partitions of all topics. */
 const topic = 'input'
 const placeholder = Buffer.alloc(0)
 
@@ -37,8 +37,8 @@ export class FollowRun {
   readonly #results: Results
   readonly #task: Task
   readonly #warnings = new WarningLog()
-  /** The rows for a join that does not depend on time. Unlike the tables of a program, they are found by any field. */
-  readonly #lookup: JoinedRecords | undefined
+  /** The rows for joins that do not depend on time. Unlike the tables of a program, they are found by any field. */
+  readonly #lookups = new Map<Side, JoinedRecords>()
   /**
    * The operators store only the numbers of groups, because serializing a percentile for each row would be too slow.
    */
@@ -52,15 +52,22 @@ export class FollowRun {
   /** Compiles a query. Throws SqlError. */
   constructor(query: Query, nowMs: number, deps: FollowDeps) {
     checkContinuous(query)
+    if (query.source.isTable)
+      throw new SqlError(
+        'A query with --follow cannot select from a table. Omit "table" to see each change, or maintain the result with "create table" in a .sql file.',
+        query.source,
+      )
     this.#deps = deps
     this.compiled = new CompiledQuery(query, nowMs, deps.onWarning)
     this.#results = new Results(this.compiled)
-    const { join, grouping } = this.compiled
-    this.#lookup = join && (join.source.isTable || join.withinMs === undefined) ? new JoinedRecords(join) : undefined
-    if (join?.source.isTable === false && join.withinMs === undefined)
-      deps.onWarning(
-        `each record is joined only with the records of "${join.source.topic}" that have arrived before it. To wait for later ones, add "within 1h" to the join.`,
-      )
+    const { joins, grouping } = this.compiled
+    for (const join of joins) {
+      if (join.source.isTable || join.withinMs === undefined) this.#lookups.set(join.side, new JoinedRecords(join))
+      if (!join.source.isTable && join.withinMs === undefined)
+        deps.onWarning(
+          `each record is joined only with the records of "${join.source.topic}" that have arrived before it. To wait for later ones, add "within 1h" to the join.`,
+        )
+    }
     const steps = new QuerySteps(this.compiled, settings)
     const rows = steps.rows(this.#records(steps))
     if (grouping === undefined) steps.process(rows, 'select', (row) => this.#addResult(row as Row))
@@ -89,12 +96,15 @@ export class FollowRun {
           offset: record.offset,
           time: Math.max(0, record.time),
         }
-        if (this.#lookup === undefined) emit(record, located)
-        else for (const other of this.#lookup.matches(record)) emit([record, other], located)
+        emit(record, located)
       })
-    const { join } = this.compiled
-    if (join?.withinMs === undefined || this.#lookup !== undefined) return recordsOf(0)
-    return steps.joinWithin(recordsOf(0), recordsOf(1), join, join.withinMs)
+    return this.compiled.joins.reduce((earlier, join) => {
+      const lookup = this.#lookups.get(join.side)
+      if (lookup === undefined) return steps.joinWithin(earlier, recordsOf(join.side), join, join.withinMs ?? 0)
+      return steps.matched(earlier, 'on', (records, about, emit) => {
+        for (const other of lookup.matches(records)) emit([...records, other], about)
+      })
+    }, recordsOf(0))
   }
 
   #aggregate(steps: QuerySteps, rows: Step, grouping: Grouping): void {
@@ -145,7 +155,7 @@ export class FollowRun {
   add(side: Side, given: SqlRecord): void {
     const record = this.compiled.admit(side, given)
     if (record === undefined) return
-    if (side === 1 && this.#lookup !== undefined) return this.#lookup.add(record)
+    if (this.#lookups.has(side)) return this.#lookups.get(side)?.add(record)
     this.#current = { side, record }
     if (this.#storedTime !== undefined) this.#storedTime = Math.max(this.#storedTime, record.time)
     this.#feed(this.#storedTime === undefined ? record.time : 0)
@@ -166,7 +176,7 @@ export class FollowRun {
 
   /** Whether the records of one side count as input, and therefore end a quiet period. */
   advancesTime(side: Side): boolean {
-    return side === 0 || this.#lookup === undefined
+    return !this.#lookups.has(side)
   }
 
   #feed(timestamp: number): void {

@@ -1,23 +1,24 @@
 /** The stored state of a persistent aggregate, and the records that it writes. */
-import { keyOf } from '../../../sql/comparison.ts'
-import { ExactTime, type Value } from '../../../sql/values.ts'
+import { ExactTime } from '../../../values/times.ts'
+import type { Value } from '../../../values/value.ts'
 import type { Aggregation, Step } from '../../streams/core/graph.ts'
 import { parseState } from '../../streams/core/state-format.ts'
 import type { Compute } from '../../../sql/rows.ts'
 import { type Group, type Grouping, type GroupInput, timeOfInput } from '../grouping.ts'
-import { noHeaders, type QuerySteps } from './query-steps.ts'
+import type { QuerySteps } from './query-steps.ts'
 import { pack, unpack } from './stored-values.ts'
+import { meaningOf } from '../../../sql/syntax.ts'
+import { OutputHeaders, recordKeyOf } from './output-records.ts'
+import type { ResultRow } from '../compiled-query.ts'
 
-/** Returns the record key for a value: its canonical JSON, but without quotes where that is unambiguous. */
-export function recordKeyOf(value: Value): string {
-  const key = keyOf(value)
-  return key.startsWith('"') && !/^"([[{]|\\"|null"|NaN"|-?Infinity")/.test(key) ? (JSON.parse(key) as string) : key
-}
-
-function groupAggregation(grouping: Grouping): Required<Aggregation> {
+/** A group ends with the checksum of the `having` clause, if any, under which it last changed. */
+function groupAggregation(grouping: Grouping, having: string | undefined): Required<Aggregation> {
+  const { length } = grouping.start()
   const changed = (stored: unknown, change: (group: Group) => void): unknown => {
     const group = unpack(stored) as Group
     change(group)
+    if (having !== undefined) group[length] = having
+    else if (group.length > length) group.pop()
     return pack(group)
   }
   return {
@@ -61,7 +62,9 @@ export function groupOutput(
   const { compiled } = steps
   const hasSessions = grouping.windows !== undefined && 'gapMs' in grouping.windows
   const isFinal = compiled.query.emit === 'final'
-  const aggregation = groupAggregation(grouping)
+  const having = compiled.query.having && steps.signature(meaningOf(compiled.query.having))
+  const aggregation = groupAggregation(grouping, having)
+  const headers = new OutputHeaders(compiled)
   const groups = steps.groups(rows, grouping, hasSessions ? sessionAggregation(aggregation) : aggregation)
   // Formatting a time is slow, and consecutive results usually have the same window.
   let lastStart = new Date(NaN)
@@ -75,18 +78,22 @@ export function groupOutput(
       if (start === undefined) return keys.length === 1 ? recordKeyOf(keys[0] ?? null) : about.key
       return keys.length === 0 ? start.toISOString() : `${about.key?.slice(0, -1)},"${start.toISOString()}"]`
     }
-    const write = (value: unknown, key: string | null): void =>
-      emit(value, { ...about, key, headers: noHeaders, window: undefined })
-    if (session !== undefined && !isFinal)
-      for (const obsolete of session.obsolete) write(undefined, keyAt(timeAt(obsolete)))
     const start = about.window && timeAt(about.window.start)
     const row = grouping.rowOf(group, start)
+    const write = (result: ResultRow | undefined, key: string | null, values: readonly Value[]): void =>
+      emit(result, { ...about, key, headers: headers.withKey(values, result, row), window: undefined })
+    const remove = (at: Date | undefined): void => write(undefined, keyAt(at), [...keys, at ?? null])
+    if (session !== undefined && !isFinal) for (const obsolete of session.obsolete) remove(timeAt(obsolete))
     const result = compiled.resultOf(row)
-    if (result !== undefined)
-      return write(result, partitionKey === undefined ? keyAt(start) : recordKeyOf(partitionKey(row)))
+    if (result !== undefined) {
+      const own = partitionKey?.(row)
+      return own === undefined
+        ? write(result, keyAt(start), row.computed ?? [])
+        : write(result, recordKeyOf(own), [own])
+    }
     if (before === undefined || isFinal) return
     // For merged sessions, `before` is their combination, which does not tell whether one of them has been written.
-    if (hasSessions || compiled.resultOf(grouping.rowOf(unpack(parseState(before)) as Group, start)) !== undefined)
-      write(undefined, keyAt(start))
+    const earlier = hasSessions ? [] : (unpack(parseState(before)) as Group)
+    if (earlier.at(-1) !== having || compiled.resultOf(grouping.rowOf(earlier, start)) !== undefined) remove(start)
   })
 }

@@ -1,17 +1,22 @@
 /** Compiles the statements of a `.sql` file to stream programs. */
-import { FetchedRecord } from '../../../sql/fetched-record.ts'
-import { parseStatements } from '../../../sql/parser.ts'
-import { type Row, type SqlRecord, storedKeyOf } from '../../../sql/rows.ts'
-import type { Source, Statement } from '../../../sql/syntax.ts'
-import { jsonText, type Value } from '../../../sql/values.ts'
-import { defaultGraceMs, type Step, type StepOf } from '../../streams/core/graph.ts'
+import { defaultGraceMs, type Graph, type Step, type StepOf } from '../../streams/core/graph.ts'
 import type { InputRecord } from '../../streams/core/types.ts'
-import { CompiledQuery } from '../compiled-query.ts'
 import type { Side } from '../join-condition.ts'
-import { groupOutput, recordKeyOf } from './group-output.ts'
-import { noHeaders, QuerySteps } from './query-steps.ts'
+import { type Compute, type Row, type SqlRecord, storedKeyOf } from '../../../sql/rows.ts'
+import { expressionsIn, type Source, type Statement } from '../../../sql/syntax.ts'
+import { parseStatements } from '../../../sql/parser.ts'
+import { CompiledQuery } from '../compiled-query.ts'
 import { checkStatement } from './statement-rules.ts'
+import { QuerySteps } from './query-steps.ts'
+import { outputCodec, OutputHeaders, recordKeyOf } from './output-records.ts'
+import { aggregateOver, lagBehind, publishesTime, timedSources, writerOf } from './dataflow.ts'
+import { defaultIdleMs } from '../../streams/core/task-time.ts'
+import { changingTable } from './changing-table.ts'
 import { joinTable } from './table-join.ts'
+import { groupOutput } from './group-output.ts'
+import { ownFields } from '../../../sql/paths.ts'
+import { FetchedRecord } from '../../../sql/fetched-record.ts'
+import { isContainer, jsonOrText } from '../../../values/value.ts'
 
 /** The result of a source's codec: the whole record, decoded with its schemas. */
 export interface SourceValue {
@@ -23,86 +28,163 @@ export interface SourceValue {
 /** Dependencies of persistent queries. */
 export interface PersistentDeps {
   /** Returns the codec that decodes a topic's records to `SourceValue`. */
-  readonly codecOf: (topic: string) => StepOf<'stream'>['value']
+  readonly codecOf: (topic: string, statement: Statement) => StepOf<'stream'>['value']
   readonly onWarning: (text: string, query: string) => void
 }
 
-/** A statement and the steps of its program. */
+/** A statement and its program. */
 export interface PersistentQuery {
   readonly statement: Statement
-  readonly steps: readonly Step[]
+  readonly graph: Graph
+}
+
+/** A statement in its file. */
+interface Placement extends PersistentDeps {
+  readonly statement: Statement
+  readonly all: readonly Statement[]
+  readonly earlier: readonly PersistentQuery[]
 }
 
 const settings = { defaultGraceMs, isPartitioned: true }
 /** The numbers of records after which a query reports the fields that have had no value. */
 const fieldChecks = new Set([10, 1000])
 
-const outputCodec = {
-  encode: (row: unknown): Buffer => Buffer.from(jsonText(row as Value)),
-  decode: (bytes: Buffer): unknown => JSON.parse(bytes.toString()),
-}
-
 /** Compiles all statements. Throws SqlError. */
-export function compileStatements(text: string, { codecOf, onWarning }: PersistentDeps): readonly PersistentQuery[] {
-  return parseStatements(text).map((statement, _, all) => {
+export function compileStatements(text: string, deps: PersistentDeps): readonly PersistentQuery[] {
+  const all = parseStatements(text)
+  const checked = all.map((statement) => {
     const { query, topic } = statement
-    const compiled = new CompiledQuery(query, NaN, (warning) => onWarning(warning, topic))
+    const compiled = new CompiledQuery(query, NaN, (warning) => deps.onWarning(warning, topic))
     const partitionKey = query.partitionBy && compiled.compileOverResult(query.partitionBy)
     checkStatement(statement, compiled, all)
-    const steps = new QuerySteps(compiled, settings)
-    const { join, grouping } = compiled
-    const first = source(steps, query.source, 0, codecOf)
-    const second = join && source(steps, join.source, 1, codecOf)
-    let records = first
-    if (join !== undefined && second !== undefined)
-      records = join.source.isTable
-        ? joinTable(steps, first, second, join, topic)
-        : steps.joinWithin(first, second, join, join.withinMs ?? 0)
-    const rows = steps.rows(records)
-    const keyOf = (row: Row): string | null => {
-      if (partitionKey === undefined) return storedKeyOf(row.records[0] as SqlRecord)
-      const key = partitionKey(row)
-      return key === null ? null : recordKeyOf(key)
+    return { statement, steps: new QuerySteps(compiled, settings), partitionKey }
+  })
+  const earlier: PersistentQuery[] = []
+  for (const { statement, steps, partitionKey } of checked) {
+    const { topic } = statement
+    const from = [results(steps, partitionKey, { ...deps, statement, all, earlier })]
+    steps.add({ kind: 'to', name: topic, from, topic, value: outputCodec })
+    const unrelated = timedSources(statement, all).find((source) => {
+      const writer = writerOf(source, all)
+      return writer !== undefined && lagBehind(source, writer) === undefined
+    })
+    if (unrelated !== undefined)
+      deps.onWarning(
+        `"time by" is not the time of "${unrelated.topic}", so records of a backlog can be late. Move it to the statement that reads the input.`,
+        topic,
+      )
+    // Without the writer's time, a pause between its windows would look like quiet input.
+    const time = {
+      idleAfterMs: defaultIdleMs,
+      isStrict: unrelated !== undefined,
+      publishesTime: publishesTime(statement, all),
     }
-    const results =
-      grouping === undefined
-        ? steps.process(rows, 'select', (row, about, emit) =>
-            emit(compiled.resultOf(row as Row), { ...about, key: keyOf(row as Row), headers: noHeaders }),
-          )
-        : groupOutput(steps, rows, grouping, partitionKey)
-    steps.add({ kind: 'to', name: topic, from: [results], topic, value: outputCodec })
-    return { statement, steps: steps.all }
+    earlier.push({ statement, graph: { name: topic, steps: steps.all, errorTopic: undefined, ...time } })
+  }
+  return earlier
+}
+
+/** Adds the steps that emit result rows, or undefined to delete a row. */
+function results(steps: QuerySteps, partitionKey: Compute | undefined, placement: Placement): Step {
+  const { compiled } = steps
+  const { query, joins, grouping } = compiled
+  let records = source(steps, query.source, 0, placement)
+  if (query.source.isTable) return changingTable(steps, records)
+  for (const join of joins) {
+    const others = source(steps, join.source, join.side, placement)
+    records = join.source.isTable
+      ? joinTable(steps, records, others, join, placement.statement.topic)
+      : steps.joinWithin(records, others, join, join.withinMs ?? 0)
+  }
+  const rows = steps.rows(records)
+  if (grouping !== undefined) return groupOutput(steps, rows, grouping, partitionKey)
+  const headers = new OutputHeaders(compiled)
+  // A query that selects a built-in column such as _key can describe a tombstone, so it keeps that row.
+  const passesTombstones = expressionsIn(query.items).every(
+    (part) =>
+      part.kind !== 'isNull' &&
+      (part.kind !== 'path' || !part.parts.some((name) => ownFields.has(String(name).toLowerCase()))),
+  )
+  return steps.process(rows, 'select', (given, about, emit) => {
+    const row = given as Row
+    const record = row.records[0] as SqlRecord
+    if (partitionKey === undefined) {
+      const key = storedKeyOf(record)
+      const result = passesTombstones && record.value === null && key !== null ? undefined : compiled.resultOf(row)
+      return emit(result, { ...about, key, headers: headers.withCopiedKey(result, row) })
+    }
+    const [key, result] = [partitionKey(row), compiled.resultOf(row)]
+    emit(result, {
+      ...about,
+      key: key === null ? null : recordKeyOf(key),
+      headers: headers.withKey([key], result, row),
+    })
+  })
+}
+
+function input(steps: QuerySteps, read: Source, side: Side, { statement, all, earlier, codecOf }: Placement): Step {
+  const { topic, time, isTable } = read
+  const timeOf = (given: unknown): number => {
+    const value = given as SourceValue
+    value.timed = steps.compiled.admit(side, new FetchedRecord({ topic, partition: -1 }, value.record))
+    return value.timed?.time ?? 0
+  }
+  const writer = earlier.find(({ graph }) => graph.name === topic)
+  const lagMs = writer && timedSources(statement, all).includes(read) ? lagBehind(read, writer.statement) : undefined
+  return steps.add({
+    kind: 'stream',
+    name: topic,
+    from: [],
+    topic,
+    value: codecOf(topic, statement),
+    time: time && timeOf,
+    keepsTombstones: true,
+    skipsFutureTimes: true,
+    isTable,
+    upstream: writer && { graph: writer.graph, lagMs },
   })
 }
 
 /** Adds the steps that read a topic as records. As in a query over stored records, a tombstone is a record too. */
-function source(steps: QuerySteps, { topic, time }: Source, side: Side, codecOf: PersistentDeps['codecOf']): Step {
+function source(steps: QuerySteps, read: Source, side: Side, placement: Placement): Step {
   const { compiled } = steps
-  const timeOf = (given: unknown): number => {
-    const value = given as SourceValue
-    value.timed = compiled.admit(side, new FetchedRecord({ topic, partition: -1 }, value.record))
-    return value.timed?.time ?? 0
-  }
-  const input =
-    steps.all.find((step) => step.kind === 'stream' && step.topic === topic) ??
-    steps.add({
-      kind: 'stream',
-      name: topic,
-      from: [],
-      topic,
-      value: codecOf(topic),
-      time: time && timeOf,
-      keepsTombstones: true,
-    })
+  const { topic, time } = read
+  const from =
+    steps.all.find((step) => step.kind === 'stream' && step.topic === topic) ?? input(steps, read, side, placement)
+  const watchChanges = changeWatcher(read, placement)
   let count = 0
-  return steps.process(input, 'from', (value, about, emit) => {
+  return steps.process(from, 'from', (value, about, emit) => {
     const { record, timed } = value as SourceValue
+    const fetched = new FetchedRecord(about, record)
     const admitted =
-      time === undefined
-        ? compiled.admit(side, new FetchedRecord(about, record))
-        : timed && { ...timed, partition: about.partition }
+      time === undefined ? compiled.admit(side, fetched) : timed && { ...timed, partition: about.partition }
     if (admitted !== undefined) emit(admitted, about)
-    const missing = side === 0 && fieldChecks.has(++count) ? compiled.missingFields : undefined
+    if (count++ === 0 || record.value === null) watchChanges(fetched)
+    const missing = side === 0 && fieldChecks.has(count) ? compiled.missingFields : undefined
     if (missing !== undefined) compiled.observations.onWarning?.(missing)
   })
+}
+
+/** Returns a function that warns once if an aggregate counts the changes of a table as if they were rows. */
+function changeWatcher(read: Source, { statement, all, onWarning }: Placement): (record: SqlRecord) => void {
+  const writer = writerOf(read, all)
+  const isTable = writer?.kind === 'table' && writer.query.emit !== 'final'
+  let aggregate = writer === undefined || isTable ? aggregateOver(read, statement, all) : undefined
+  return (record) => {
+    if (aggregate === undefined || !(isTable || looksLikeChange(record))) return
+    onWarning(
+      `"${read.topic}" looks like a table, so "${aggregate.topic}" counts every change, including updates and deletes. To aggregate its current rows, write "from table ${read.topic}".`,
+      statement.topic,
+    )
+    aggregate = undefined
+  }
+}
+
+/** Whether a record is a tombstone, an event of Debezium, or a row whose key is an object of some of its columns. */
+function looksLikeChange({ key, value }: SqlRecord): boolean {
+  if (!isContainer(value)) return value === null && key !== null
+  const columns = typeof key === 'string' ? jsonOrText(key) : key
+  return (
+    ('op' in value && 'after' in value) || (isContainer(columns) && Object.keys(columns).every((name) => name in value))
+  )
 }

@@ -2,13 +2,14 @@
 import { crc32c } from '../../../common/crc32c.ts'
 import { keyOf } from '../../../sql/comparison.ts'
 import type { Row, SqlRecord } from '../../../sql/rows.ts'
-import { meaningOf } from '../../../sql/syntax.ts'
+import { meaningOf, sourcesOf } from '../../../sql/syntax.ts'
 import type { About, Aggregation, Step, StepOf } from '../../streams/core/graph.ts'
 import { stateCodec } from '../../streams/core/state-format.ts'
 import type { CompiledQuery } from '../compiled-query.ts'
 import type { Grouping } from '../grouping.ts'
-import type { CompiledJoin, Side } from '../join-condition.ts'
-import { pack, packRecord, unpackRecord } from './stored-values.ts'
+import { type CompiledJoin, joinKeyOf } from '../join-condition.ts'
+import { pack, packRecord, packRecords, unpackRecord, unpackRecords } from './stored-values.ts'
+import type { Value } from '../../../values/value.ts'
 
 /** The settings in which persistent queries and `--follow` differ. */
 export interface StepSettings {
@@ -17,7 +18,7 @@ export interface StepSettings {
   readonly isPartitioned: boolean
 }
 
-/** The headers of output records. Input headers are not copied, because they may name the schema of the input. */
+/** The headers of the records in internal topics, whose values carry their own types. */
 export const noHeaders: About['headers'] = []
 
 /** Builds the steps of one query. Each method returns the last step that it has added. */
@@ -49,42 +50,57 @@ export class QuerySteps {
     return this.add({ kind: 'keyBy', name, from: [from], key: (_, { key }) => key, value: stateCodec })
   }
 
-  /** Packs the records of one side of a join, and partitions them by their join key. */
-  #byJoinKey(from: Step, join: CompiledJoin, side: Side): Step {
-    const keyed = this.process(from, 'on', (value, about, emit) => {
-      const record = value as SqlRecord
-      const key = join.keyOf(side, record)
-      if (key !== null || side === 0) emit(packRecord(record), { ...about, key, headers: noHeaders })
+  /**
+   * Adds a step for a record with its joined records, at the time of the first record. All joins keep their unmatched
+   * records, for which SQL needs no warning, and this step removes them after an inner join.
+   */
+  matched(
+    from: Step,
+    label: string,
+    apply: <A extends About>(records: Row['records'], about: A, emit: (value: unknown, about: A) => void) => void,
+  ): Step {
+    return this.process(from, label, (value, about, emit) => {
+      const records = (Array.isArray(value) ? value : [value]) as Row['records']
+      if (records.at(-1) === null && this.compiled.joins[records.length - 2]?.isLeft !== true) return
+      const { time } = records[0] as SqlRecord
+      apply(records, time === about.time ? about : { ...about, time }, emit)
     })
-    return this.repartitioned(keyed, side === 0 ? 'left' : 'right')
   }
 
-  /** Joins two streams of records into pairs. */
+  /** Packs the earlier records of a join, and partitions them by the key of their side of its condition. */
+  leftSide(from: Step, join: CompiledJoin, keyFor: (value: Value) => string | null): Step {
+    const keyed = this.matched(from, 'on', (records, about, emit) =>
+      emit(packRecords(records), { ...about, key: keyFor(join.leftValue(records)), headers: noHeaders }),
+    )
+    return this.repartitioned(keyed, nameIn(join, 'left'))
+  }
+
+  /** Joins the earlier records with a stream. */
   joinWithin(left: Step, right: Step, join: CompiledJoin, withinMs: number): Step {
+    const earlier = this.leftSide(left, join, joinKeyOf)
+    const keyed = this.process(right, 'on', (record, about, emit) => {
+      const key = joinKeyOf(join.rightValue(record as SqlRecord))
+      if (key !== null) emit(packRecord(record as SqlRecord), { ...about, key, headers: noHeaders })
+    })
     return this.add({
       kind: 'joinWithin',
-      name: 'join',
-      from: [this.#byJoinKey(left, join, 0), this.#byJoinKey(right, join, 1)],
+      name: nameIn(join, 'join'),
+      from: [earlier, this.repartitioned(keyed, nameIn(join, 'right'))],
       signature: this.signature([join.left, join.right].map(meaningOf).join()),
-      // `rows` removes the unmatched records of an inner join, for which SQL needs no warning.
       isLeft: true,
       withinMs: Math.max(1, withinMs),
       graceMs: this.#graceMs,
       lateTopic: undefined,
-      matches: (record, other) => join.matches(unpackRecord(record), unpackRecord(other)),
-      merge: (record, other) => [unpackRecord(record), other === undefined ? null : unpackRecord(other)],
+      matches: (records, other) => join.matches(unpackRecords(records), unpackRecord(other)),
+      merge: (records, other) => [...unpackRecords(records), other === undefined ? null : unpackRecord(other)],
     })
   }
 
-  /** Turns records, or the pairs of a join, into filtered rows. A row has the time of its first record. */
+  /** Turns records, with their joined records, into filtered rows. */
   rows(from: Step): Step {
-    const { compiled } = this
-    return this.process(from, 'where', (value, about, emit) => {
-      const records = (compiled.join === undefined ? [value] : value) as readonly [SqlRecord, ...Row['records']]
-      if (records[1] === null && compiled.join?.isLeft !== true) return
-      const { time } = records[0]
-      compiled.expand(records, (row) => emit(row, time === about.time ? about : { ...about, time }))
-    })
+    return this.matched(from, 'where', (records, about, emit) =>
+      this.compiled.expand(records, (row) => emit(row, about)),
+    )
   }
 
   /** Aggregates rows. `aggregation` receives each row as a packed `GroupInput`. */
@@ -113,17 +129,23 @@ export class QuerySteps {
 
   /** Returns a checksum of a state's meaning and of the query's sources. A change of either requires a reset. */
   signature(meaning: string): string {
-    const { source, join, unnests } = this.compiled.query
-    const sources = [source, join?.source ?? []].flat().map(({ topic, time }) => [topic, time && meaningOf(time)])
+    const { unnests } = this.compiled.query
+    const sources = sourcesOf(this.compiled.query).map(({ topic, time }) => [topic, time && meaningOf(time)])
     const bytes = Buffer.from(JSON.stringify([meaning, sources, unnests.map(({ of }) => meaningOf(of))]))
     return crc32c(bytes).toString(36)
   }
+}
+
+/** Returns the name of a join's store or topic. The first join has no number. */
+export function nameIn({ side }: CompiledJoin, name: string): string {
+  return side === 1 ? name : `${name}${side}`
 }
 
 /** Removes the remedies that only the TypeScript API offers from a message of the stream operators. */
 export function inSqlTerms(message: string): string {
   return message
     .replace(/^To continue after such errors.*\n?/, '')
+    .replace(', or with the option "acceptInputs"', '')
     .replace('Rename the operator', 'Restore the query')
     .replace(
       /\)\. To (include|wait for|keep older) .*/,

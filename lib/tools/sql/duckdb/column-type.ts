@@ -1,6 +1,10 @@
 /** Infers DuckDB's types from all values of a topic. With a sample, a late 1.4 would be read as the integer 1. */
-import { ExactNumber } from '../../../sql/numbers.ts'
-import { isoTimeOf, nanosOf, type Value } from '../../../sql/values.ts'
+import { ExactNumber } from '../../../values/numbers.ts'
+import { isoTimeOf } from '../../../sql/values.ts'
+import { nanosOf } from '../../../values/times.ts'
+import type { Value } from '../../../values/value.ts'
+import { isCountedTime } from '../../../values/declared-number.ts'
+import { quotedName } from './query-text.ts'
 
 /** A type in the notation of DuckDB's `from_json`. */
 export type Structure = string | readonly [Structure] | { readonly [name: string]: Structure }
@@ -35,6 +39,8 @@ export class ColumnType {
   #scale = 0
   #hasNanos = false
   #isMap = false
+  /** The declared types of the values that count units of time. */
+  readonly #countTypes = new Set<string>()
 
   /** Widens the type for a value. Returns whether DuckDB must read `normalized(value)` instead of the original JSON. */
   add(value: Value, depth = 0): boolean {
@@ -72,6 +78,7 @@ export class ColumnType {
     if (typeof value === 'number') return Number.isSafeInteger(value) ? 'integer' : 'double'
     if (typeof value === 'boolean') return 'boolean'
     if (value instanceof ExactNumber) {
+      if (isCountedTime(value)) this.#countTypes.add(value.type)
       this.#digits = Math.max(this.#digits, String(value.unscaled).replace('-', '').length - value.scale)
       this.#scale = Math.max(this.#scale, value.scale)
       return value.scale === 0 ? 'integer' : 'decimal'
@@ -101,6 +108,28 @@ export class ColumnType {
         return [field?.name ?? given, field?.type.normalized(member) ?? member]
       }),
     )
+  }
+
+  /** Returns the fields that contain counts of time units, with the expressions that convert them to times. */
+  timeFields(prefix = ''): readonly (readonly [name: string, expression: string])[] {
+    return [...this.#fields.values()].flatMap(({ name, type }) => {
+      const expression = this.#isMap ? undefined : type.#asTimes(prefix + quotedName(name))
+      return expression === undefined ? [] : [[quotedName(name), expression] as const]
+    })
+  }
+
+  #asTimes(value: string): string | undefined {
+    const fields = this.#isOnly('object') ? this.timeFields(`${value}.`) : []
+    if (fields.length > 0)
+      return `if(${value} is null, null, struct_update(${value}, ${fields.map((field) => field.join(' := ')).join()}))`
+    const [[kind, unit] = [], another] = Array.from(this.#countTypes, (type) => type.split(':'))
+    if (kind === undefined || another !== undefined) return undefined
+    const micros = `(${value}${unit === 'ms' ? ' * 1000' : unit === 'ns' ? ' // 1000' : ''})::bigint`
+    if (kind === 'time') return `make_timestamp(${micros})::time`
+    // PostgreSQL's infinite values are the only ones beyond DuckDB's range.
+    const time = kind === 'date' ? `date '1970-01-01' + ${value}::int` : `make_timestamptz(${micros})`
+    const limit = kind === 'date' ? '2147483647' : '9223372036825200000'
+    return `case when abs(${kind === 'date' ? value : micros}) < ${limit} then ${time} when ${value} > 0 then 'infinity' when ${value} < 0 then '-infinity' end`
   }
 
   #isOnly(...kinds: readonly Kind[]): boolean {

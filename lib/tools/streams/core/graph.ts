@@ -50,6 +50,19 @@ export type WindowKind = FixedWindows | { readonly gapMs: number }
 /** The default grace period of windows and joins. */
 export const defaultGraceMs = 10_000
 
+/** The program that writes an input topic. */
+export interface Upstream {
+  readonly graph: Graph
+  /** How far the input's event times can be behind that program's time. If undefined, records advance the time. */
+  readonly lagMs?: number | undefined
+}
+
+/** The state of a `stateful` step. Setting a key to undefined deletes it. The default bucket is 0. */
+export interface StepStore {
+  get(key: string, bucket?: number): unknown
+  set(key: string, value: unknown, bucket?: number): void
+}
+
 /** A node of the graph. `from` lists the upstream steps that it receives records from. */
 export type Step = {
   /**
@@ -67,6 +80,11 @@ export type Step = {
       readonly time: ((value: unknown) => Date | number | string) | undefined
       /** Whether tombstones are decoded and processed like other records, instead of being skipped. */
       readonly keepsTombstones?: boolean
+      /** Whether a record whose time is too far ahead is skipped with a warning, instead of stopping the program. */
+      readonly skipsFutureTimes?: boolean
+      /** Whether the records are the changes of a table, so that later steps need all of them. */
+      readonly isTable?: boolean
+      readonly upstream?: Upstream | undefined
     }
   | {
       readonly kind: 'table'
@@ -78,6 +96,12 @@ export type Step = {
       readonly historyMs?: number | undefined
       /** See `TableOptions.lookAhead`. */
       readonly looksAhead?: boolean | undefined
+      readonly upstream?: Upstream | undefined
+    }
+  /** A step like `process` with state, which is valid only if the step has seen all records of its input. */
+  | {
+      readonly kind: 'stateful'
+      apply<A extends About>(value: unknown, about: A, emit: (value: unknown, about: A) => void, store: StepStore): void
     }
   /** A stateless step that can also change the key without repartitioning, and emit undefined as a tombstone. */
   | {
@@ -139,4 +163,6 @@ export interface Graph {
   readonly idleAfterMs: number | undefined
   /** See `Plan.isStrict`. */
   readonly isStrict?: boolean
+  /** See `Plan.publishesTime`. */
+  readonly publishesTime?: boolean
 }

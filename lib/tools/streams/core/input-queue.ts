@@ -20,6 +20,8 @@ export interface DecodedRecord {
   readonly header: string | undefined
 }
 
+const maxMarkers = 1000
+
 /** A queue of unprocessed records in offset order. */
 export class InputQueue {
   readonly input: Input
@@ -34,6 +36,8 @@ export class InputQueue {
   isAtEnd = false
   /** The offsets of the records that the user has asked to skip. */
   readonly skipped = new Set<number>()
+  /** The markers of an upstream program, each with the offset from which it applies. */
+  readonly #markers: { readonly offset: number; readonly marker: string }[] = []
 
   constructor(input: Input, committedOffset: number | undefined) {
     this.input = input
@@ -55,6 +59,19 @@ export class InputQueue {
     this.#next ??= this.#read()
     this.#end = nextOffset
     this.isAtEnd = nextOffset >= endOffset
+  }
+
+  addMarker(offset: number, marker: string): void {
+    // A marker supersedes the previous one, so dropping that one only delays the time.
+    if (this.#markers.length >= maxMarkers) this.#markers.pop()
+    this.#markers.push({ offset, marker })
+  }
+
+  /** Removes the markers whose preceding records have been processed, and returns the last of them. */
+  takeMarker(): string | undefined {
+    if (this.#markers.length === 0) return undefined
+    const last = this.#markers.findLastIndex(({ offset }) => offset <= (this.position ?? -1))
+    return this.#markers.splice(0, last + 1).at(-1)?.marker
   }
 
   get head(): DecodedRecord | undefined {

@@ -4,15 +4,16 @@
  * written first.
  */
 import { bufferOf } from './state-format.ts'
-import type { StateStore, StateValue, Store } from './types.ts'
+import type { InputRecord, StateStore, StateValue, Store } from './types.ts'
+import { framedPart } from '../../../client/schemas/wire-format.ts'
 
 const offsetBytes = 8
 
 /**
  * Returns the store for a table's look-ahead rows. Its name contains a space, so it cannot clash with another store.
  */
-export function storeAhead({ name, changelog, isTable }: Store): Store {
-  return { name: `${name} ahead`, changelog, isTable, isJoined: false }
+export function storeAhead(store: Store): Store {
+  return { ...store, name: `${store.name} ahead`, isJoined: false }
 }
 
 /** Encodes a look-ahead row together with its offset. The row is used until the task has processed that offset. */
@@ -49,4 +50,9 @@ export class RowsAhead {
     const entry = this.#state.get(this.#store, 0, key)
     if (entry !== undefined && bufferOf(entry).readDoubleBE() <= offset) this.#state.delete(this.#store, 0, key)
   }
+}
+
+/** Returns the bytes that a table stores for a record. They include the schema's id, even if that is in a header. */
+export function storedRow({ hasSchemas }: Pick<Store, 'hasSchemas'>, record: InputRecord): Buffer | null {
+  return hasSchemas === true ? framedPart(record, 'value') : record.value
 }

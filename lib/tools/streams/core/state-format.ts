@@ -7,6 +7,7 @@
  */
 import type { Codec } from '../../../client/api/codecs.ts'
 import type { StateValue } from './types.ts'
+import { formatJson, isJsonNumber, JsonNumber } from '../../../values/json.ts'
 
 const marker = '!'
 /** A value that is nested more deeply than this is assumed to contain itself. */
@@ -31,7 +32,7 @@ export const stateCodec: Codec<unknown> = { encode: (value) => Buffer.from(seria
 
 /** Formats a value as JSON for people and other programs. Sets and maps become arrays, and special numbers strings. */
 export function readableJson(value: unknown): string {
-  const text = JSON.stringify(value, (_, member: unknown) => {
+  const text = formatJson(value, (_, member: unknown) => {
     if (typeof member === 'bigint' || (typeof member === 'number' && !Number.isFinite(member))) return String(member)
     const type = typeof member === 'object' && member !== null ? classOf(member) : undefined
     return type === 'Set' || type === 'Map' ? [...(member as Iterable<unknown>)] : member
@@ -85,6 +86,7 @@ function withTypes(value: unknown, path: readonly (string | number)[]): unknown 
   if (path.length > maxDepth) throw unsupported('A circular structure', [])
   if (typeof value === 'number') return isJson(value, 0) ? value : ['number', value === 0 ? '-0' : String(value)]
   if (typeof value === 'bigint') return ['bigint', String(value)]
+  if (isJsonNumber(value)) return ['JsonNumber', value.text]
   if (value === undefined) return ['undefined']
   if (typeof value === 'function' || typeof value === 'symbol') throw unsupported(`A ${typeof value}`, path)
   if (typeof value !== 'object' || value === null) return value
@@ -134,6 +136,8 @@ function withoutTypes(stored: unknown): unknown {
       return Number(first)
     case 'bigint':
       return BigInt(first as string)
+    case 'JsonNumber':
+      return new JsonNumber(first as string)
     case 'undefined':
       return undefined
     default:

@@ -1,10 +1,12 @@
 /** Stateless operators, and the types and helpers that all operators share. */
 import type { Encoder } from '../../../client/api/codecs.ts'
-import type { StepOf, About, Step, WindowBounds } from './graph.ts'
+import type { About, Step, StepOf, WindowBounds } from './graph.ts'
 import { bufferOf, parseState, readableJson } from './state-format.ts'
 import { rejectPromise } from './synchronous.ts'
 import type { OutputRecord, StateEntry, StateStore, StateValue } from './types.ts'
 import type { Lateness, Problem } from './warnings.ts'
+import { readerOf } from '../../../client/schemas/schema-reader.ts'
+import { afterEncoding } from '../../../values/headers.ts'
 
 /** The header in which tasks propagate their time through repartition topics. See task-time.ts. */
 export const timeHeader = 'samsa-time'
@@ -147,6 +149,7 @@ export function simpleStep(
 
 /** Creates the `to` operator, which writes to an output topic. */
 export function sinkStep({ topic, value: codec }: StepOf<'to'>, { send }: OperatorHost): Operator {
+  const encoded = { value: readerOf(codec) !== undefined }
   return {
     receive: [
       (value, { key, time, headers, window }) =>
@@ -156,7 +159,10 @@ export function sinkStep({ topic, value: codec }: StepOf<'to'>, { send }: Operat
           key,
           value: value === undefined ? null : encode(codec, value),
           timestamp: time,
-          headers: window === undefined ? headers : [...headers, ['window', formatInterval(window)]],
+          headers: afterEncoding(
+            window === undefined ? headers : [...headers, ['window', formatInterval(window)]],
+            encoded,
+          ),
         }),
     ],
   }
@@ -181,7 +187,11 @@ export function rekeyStep(step: StepOf<'keyBy'>, topic: string, delayMs: number,
       (value, about) => {
         const key: unknown = step.key(value, about)
         if (key === undefined) throw new TypeError(`The key for "${step.name}" is undefined.`)
-        const { time, headers } = about
+        const { time } = about
+        const headers = afterEncoding(about.headers, {
+          key: key !== about.key,
+          value: readerOf(step.value) !== undefined,
+        })
         const seen = about.seen - delayMs
         send({
           topic,

@@ -46,7 +46,7 @@ export class TaskTime {
     // As in Kafka Streams, the source topics of a task share one time, except in strict mode.
     const shared = newSource(0)
     for (const { kind, topic, writers: length, step } of inputs)
-      if (kind === 'repartition')
+      if (length > 0)
         this.#writers.set(
           topic,
           Array.from({ length }, () => newSource(totalDelay(step))),
@@ -166,4 +166,9 @@ export class TaskTime {
 
 function newSource(delayMs: number): TimeSource {
   return { delayMs, highest: -Infinity, time: -Infinity, quietMs: 0, pending: undefined }
+}
+
+/** Whether an input takes its time from the program that writes it. */
+export function followsUpstream({ kind, writers }: Input): boolean {
+  return kind !== 'repartition' && writers > 0
 }

@@ -1,6 +1,6 @@
 /** Runs the steps of one sub-topology for one partition. */
 import { unreachable } from '../../../common/assert.ts'
-import { aggregateStep } from './aggregate.ts'
+import { aggregateStep, statefulStep } from './aggregate.ts'
 import { ownDelay, resultHorizon } from './delays.ts'
 import { deadLetter, RecordError } from './failures.ts'
 import type { Step } from './graph.ts'
@@ -11,12 +11,12 @@ import { joinStep, joinWithinStep } from './joins.ts'
 import {
   type Context,
   type Operator,
+  type OperatorHost,
   type Receive,
   rekeyStep,
   requiredKey,
   simpleStep,
   sinkStep,
-  type OperatorHost,
   timeHeader,
 } from './steps.ts'
 import { readableJson } from './state-format.ts'
@@ -24,22 +24,32 @@ import { Outbox } from './outbox.ts'
 import { everyStep } from './reminders.ts'
 import { ReversibleState } from './reversible-state.ts'
 import { RecordLimits } from './record-limits.ts'
-import { TaskTime } from './task-time.ts'
+import { followsUpstream, TaskTime } from './task-time.ts'
 import { timeText } from './time.ts'
 import type {
+  Input,
   InputBatch,
   InputRecord,
   OutputRecord,
-  Subtopology,
   Plan,
   StateStore,
   StateValue,
+  Subtopology,
   Task,
   TaskOutput,
   TaskPosition,
 } from './types.ts'
 import { type Lateness, type Problem, type Warning, WarningLog } from './warnings.ts'
 import { windowStep } from './windows.ts'
+import { FutureTimes } from './future-times.ts'
+import { storedRow } from './rows-ahead.ts'
+import { afterEncoding } from '../../../values/headers.ts'
+
+/** How far the records of a step lag the task's time. See delays.ts. */
+interface Lag {
+  readonly delayMs: number
+  readonly horizonMs: number
+}
 
 /** The implementation of `Task`. */
 export class SubtopologyTask implements Task, OperatorHost {
@@ -57,7 +67,12 @@ export class SubtopologyTask implements Task, OperatorHost {
   /** Operators whose state expires, each with the delay by which its time lags the task's time. */
   readonly #expiring: { readonly operator: Omit<Operator, 'receive'>; readonly delayMs: number }[] = []
   /** The repartition topics to which this task writes time markers. */
-  readonly #markers: { topic: string; partitions: number; delayMs: number; horizonMs: number; last: string }[] = []
+  readonly #markers: (Lag & { topic: string; partitions: number; last: string })[] = []
+  /** The lag of the task's output, if it publishes its time. */
+  #outputLag: Lag | undefined
+  readonly #future: FutureTimes
+  /** Whether the time of a record affects other records. */
+  readonly #sharesTime: boolean
   #records = new Outbox()
   #late = 0
   #unmatched = 0
@@ -77,7 +92,9 @@ export class SubtopologyTask implements Task, OperatorHost {
     this.partition = partition
     this.#limits = new RecordLimits(plan.maxRecordBytes, part.stores)
     this.state = new ReversibleState(state, this.#limits.checkEntry)
-    this.hasSeveralWriters = part.inputs.some(({ writers }) => writers > 1)
+    this.hasSeveralWriters =
+      part.inputs.some(({ writers }) => writers > 1) || plan.parts.some(({ inputs }) => inputs.some(followsUpstream))
+    this.#future = new FutureTimes(plan)
     this.#errorTopic = plan.errorTopic
     this.#flushAfterMs = plan.isStrict ? Infinity : (plan.idleAfterMs ?? Infinity)
     this.#time = new TaskTime(plan, part.inputs, new Map(committed.map(({ topic, metadata }) => [topic, metadata])))
@@ -95,6 +112,7 @@ export class SubtopologyTask implements Task, OperatorHost {
         this.joinedTables.set(step.name, new JoinedTable(step, store, part, this, position))
     }
     this.#connect(plan, part)
+    this.#sharesTime = this.#expiring.length + this.#markers.length > 0 || this.#outputLag !== undefined
   }
 
   /** Creates the operators in reverse order, so that each operator's downstream receivers already exist. */
@@ -145,9 +163,16 @@ export class SubtopologyTask implements Task, OperatorHost {
         return everyStep(step, delayMs, next, this)
       case 'aggregate':
         return aggregateStep(step, next, this)
+      case 'stateful':
+        return statefulStep(step, next, this)
       case 'window':
         return windowStep(step, delayMs, next, final, this)
       case 'to':
+        if (plan.publishesTime === true)
+          this.#outputLag = {
+            delayMs: Math.max(delayMs, this.#outputLag?.delayMs ?? 0),
+            horizonMs: Math.max(resultHorizon(step), this.#outputLag?.horizonMs ?? 0),
+          }
         return sinkStep(step, this)
       default:
         return unreachable(step)
@@ -155,7 +180,12 @@ export class SubtopologyTask implements Task, OperatorHost {
   }
 
   add(batch: InputBatch): void {
+    this.#future.receivedAt = batch.receivedAt ?? this.#future.receivedAt
     this.#queue(batch.topic).add(batch)
+  }
+
+  follow(topic: string, offset: number, marker: string): void {
+    this.#queue(topic).addMarker(offset, marker)
   }
 
   waiting(topic: string): number {
@@ -182,6 +212,11 @@ export class SubtopologyTask implements Task, OperatorHost {
       if (!this.#processHead(queue, queue.head)) return false
       queue.shift()
     }
+    for (const queue of this.#queues) {
+      const marker = queue.takeMarker()
+      if (marker !== undefined) this.#time.applyMarker(queue.input.topic, marker)
+    }
+    if (!this.#closeTo(this.time)) return false
     const { quietMs } = this.#time
     const isCaughtUp = this.#isCaughtUp
     if (isCaughtUp && quietMs !== this.#quietMs && quietMs >= this.#flushAfterMs && this.time > -Infinity)
@@ -197,15 +232,18 @@ export class SubtopologyTask implements Task, OperatorHost {
   /** Returns false if it must be called again for the same record. */
   #processHead({ input, skipped }: InputQueue, head: DecodedRecord): boolean {
     const { step, topic, kind } = input
-    const { record, time, value, error, header } = head
+    const { record, time, value, header } = head
     if (head.isIgnored) {
       if (header !== undefined) this.#time.applyMarker(topic, header)
       return this.#closeTo(this.time)
     }
     const isSkipped = skipped.size > 0 && skipped.has(record.offset)
+    const skipsFuture = step.kind === 'stream' && step.skipsFutureTimes === true
+    const tooFarAhead = kind === 'stream' && (this.#sharesTime || skipsFuture) ? this.#future.errorFor(time) : undefined
+    const error = head.error ?? tooFarAhead
     let seen = time
     if (kind === 'repartition') seen = Number(header ?? time)
-    else if (error === undefined && !isSkipped) {
+    else if (error === undefined && !isSkipped && input.writers === 0) {
       seen = this.#time.applyRecord(topic, time)
       if (kind === 'stream') this.#quietMs = 0
       if (!this.#closeTo(this.time)) return false
@@ -220,13 +258,14 @@ export class SubtopologyTask implements Task, OperatorHost {
       headers: record.headers.length === 0 ? noHeaders : userHeaders(record),
       window: undefined,
     }
-    const before = step.kind === 'table' ? this.#storeRow(step.name, about, record.value) : undefined
+    const before = step.kind === 'table' ? this.#storeRow(step.name, about, storedRow(input, record)) : undefined
     if (isSkipped) this.#countFailure(skippedRecord, about)
+    else if (tooFarAhead !== undefined && skipsFuture) this.#countFailure(this.#future.problem, about)
     else if (error !== undefined) this.#handleFailure(record.value, about, error)
     else
       this.attempt(record.value, about, () => {
         if (step.kind === 'table') requiredKey(about)
-        this.#receivers.get(step)?.(value, about, before)
+        this.#receivers.get(step)?.(value, decodedContext(input, about), before)
       })
     return true
   }
@@ -288,7 +327,14 @@ export class SubtopologyTask implements Task, OperatorHost {
     for (const { operator } of this.#expiring) operator.save?.()
     this.#keepWarnings()
     const counts = { late: this.#late, unmatched: this.#unmatched, failed: this.#failed }
-    const output = { records: this.#records, positions: this.#positions(), warnings: this.#warnings.take(), ...counts }
+    const outputTime = this.#outputLag && this.#markerText(this.#outputLag)
+    const output = {
+      records: this.#records,
+      outputTime,
+      positions: this.#positions(),
+      warnings: this.#warnings.take(),
+      ...counts,
+    }
     this.#records = new Outbox()
     this.#late = 0
     this.#unmatched = 0
@@ -298,22 +344,26 @@ export class SubtopologyTask implements Task, OperatorHost {
 
   /** Writes a time marker to every partition of each repartition topic if the task's time has changed. */
   #sendTimeMarkers(): void {
-    const now = this.time
-    // An empty partition sends a marker too, which commits its offset and makes it appear in the program's status.
-    if (now === -Infinity && !this.#isCaughtUp) return
     for (const marker of this.#markers) {
-      // A quiet task may still hold results, so downstream time must not pass the time up to which it has emitted them.
-      const flushedMs = Math.max(0, this.#quietMs - this.#flushAfterMs)
-      const mayHoldResults = marker.horizonMs > 0 && now > -Infinity && flushedMs < marker.horizonMs + marker.delayMs
-      const limit = mayHoldResults ? now + flushedMs - marker.delayMs : Infinity
-      const text = timeText(now - marker.delayMs) + (this.#quietMs > 0 ? ` ${this.#quietMs} ${timeText(limit)}` : '')
-      if (text === marker.last) continue
+      const text = this.#markerText(marker)
+      if (text === undefined || text === marker.last) continue
       marker.last = text
       const headers = [[timeHeader, `${this.partition} ${text}`]] as const
-      const timestamp = Math.max(0, now - marker.delayMs)
+      const timestamp = Math.max(0, this.time - marker.delayMs)
       for (let partition = 0; partition < marker.partitions; partition++)
         this.send({ topic: marker.topic, partition, key: null, value: null, timestamp, headers })
     }
+  }
+
+  #markerText({ delayMs, horizonMs }: Lag): string | undefined {
+    const now = this.time
+    // An empty partition sends a marker too, which commits its offset and makes it appear in the program's status.
+    if (now === -Infinity && !this.#isCaughtUp) return undefined
+    // A quiet task may still hold results, so downstream time must not pass the time up to which it has emitted them.
+    const flushedMs = Math.max(0, this.#quietMs - this.#flushAfterMs)
+    const mayHoldResults = horizonMs > 0 && now > -Infinity && flushedMs < horizonMs + delayMs
+    const limit = mayHoldResults ? now + flushedMs - delayMs : Infinity
+    return timeText(now - delayMs) + (this.#quietMs > 0 ? ` ${this.#quietMs} ${timeText(limit)}` : '')
   }
 
   #positions(): TaskPosition[] {
@@ -326,6 +376,8 @@ export class SubtopologyTask implements Task, OperatorHost {
   // Operators hold references to these functions, so they are bound properties and not methods.
 
   readonly send = (record: OutputRecord): void => {
+    const tooFarAhead = this.#sharesTime ? undefined : this.#future.errorFor(record.timestamp, record.topic)
+    if (tooFarAhead !== undefined) throw tooFarAhead
     this.#limits.checkRecord(record)
     this.#records.push(record)
   }
@@ -364,7 +416,8 @@ export class SubtopologyTask implements Task, OperatorHost {
   #handleFailure(value: StateValue | null, about: Context, cause: unknown): void {
     if (this.#errorTopic === undefined) throw new RecordError(about, cause)
     try {
-      this.send(deadLetter(this.#errorTopic, about, value, cause))
+      const time = this.#future.errorFor(about.time) === undefined ? about.time : Math.floor(this.#future.receivedAt)
+      this.send(deadLetter(this.#errorTopic, { ...about, time }, value, cause))
     } catch (error) {
       throw new RecordError(about, error)
     }
@@ -385,6 +438,13 @@ export class SubtopologyTask implements Task, OperatorHost {
 const skippedRecord: Problem = { summary: 'skipped', remedy: 'This was requested with "samsa stream skip".' }
 
 const noHeaders: readonly [] = []
+
+/** A decoded value no longer has the schema that its header names. A dead letter has the bytes, and keeps the header. */
+function decodedContext({ hasSchemas }: Input, about: Context): Context {
+  return hasSchemas && about.headers.length > 0
+    ? { ...about, headers: afterEncoding(about.headers, { value: true }) }
+    : about
+}
 
 function userHeaders({ headers }: InputRecord): Context['headers'] {
   return headers.flatMap(({ key, value }) => (key === timeHeader ? [] : [[key, value] as const]))

@@ -32,6 +32,12 @@ export interface Plan {
   readonly isStrict: boolean
   /** The `max.message.bytes` of the topics that the program writes to, where known. */
   readonly maxRecordBytes: ReadonlyMap<string, number>
+  /** The `message.timestamp.after.max.ms` of the topics that receive event times, where known. */
+  readonly maxAheadMs?: ReadonlyMap<string, number>
+  /** The ids of the program's topics when it started. */
+  readonly topicIds?: ReadonlyMap<string, string>
+  /** Whether tasks commit the time of their output for other programs. See upstream-time.ts. */
+  readonly publishesTime?: boolean
   /** The dead-letter topic. If undefined, a record that cannot be processed stops the program. */
   readonly errorTopic: string | undefined
 }
@@ -55,8 +61,10 @@ export interface Input {
   readonly kind: 'stream' | 'table' | 'repartition'
   /** The step whose records the topic contains. */
   readonly step: Step
-  /** The number of tasks that write to a repartition topic, or 0 for other topics. */
+  /** The number of senders of time markers: the writers of a repartition topic, 1 for an upstream program, or 0. */
   readonly writers: number
+  /** Whether the codec uses a schema registry. */
+  readonly hasSchemas?: boolean
 }
 
 /** A state store of a sub-topology. Store names are unique within a program. */
@@ -70,6 +78,8 @@ export interface Store {
   readonly isTable: boolean
   /** Whether a stream is joined with this table. If so, a task reads the table to its end before processing records. */
   readonly isJoined: boolean
+  /** Whether a table's codec uses a schema registry. */
+  readonly hasSchemas?: boolean
 }
 
 /**
@@ -115,8 +125,8 @@ export interface StateStore {
 /** A record fetched from an input topic. */
 export type InputRecord = ConsumedRecord
 
-/** Records of one partition, as consumers return them. */
-export type InputBatch = Omit<RecordStream, 'partition' | 'highWatermark'>
+/** Records of one partition, as consumers return them, with the wall-clock time of their arrival. */
+export type InputBatch = Omit<RecordStream, 'partition' | 'highWatermark'> & { readonly receivedAt?: number }
 
 /** A record to send. */
 export interface OutputRecord {
@@ -139,6 +149,8 @@ export interface TaskOutput {
   readonly records: Iterable<OutputRecord> & { readonly sizeBytes: number }
   /** The positions of all inputs, including inputs that have not advanced. */
   readonly positions: readonly TaskPosition[]
+  /** The time marker for other programs, if the task publishes one. */
+  readonly outputTime: string | undefined
   /** The number of records that were too late for a window. `records` includes them if a late-record topic is set. */
   readonly late: number
   /** The number of records for which a join found no match. */
@@ -170,6 +182,8 @@ export interface Task {
    * `process` afterwards. Each call makes the task write time markers, so call it less often the longer all is quiet.
    */
   quiet(quietMsOf: (topic: string) => number | undefined): void
+  /** Queues the time marker of an upstream program, which applies once the input is processed up to this offset. */
+  follow(topic: string, offset: number, marker: string): void
   /** Makes the task skip an input record when it reaches it. */
   skip(topic: string, offset: number): void
   /** The highest event time in the task's source topics. */

@@ -14,7 +14,7 @@ import { ResponseError } from '../../../client/errors.ts'
 import { type NamedPartition, partitionKey } from '../../../client/topic-partition.ts'
 import type { Operation } from '../../../../storage/leveldb/database.ts'
 import { keyText } from '../../../common/key-text.ts'
-import { rowAhead } from '../core/rows-ahead.ts'
+import { rowAhead, storedRow } from '../core/rows-ahead.ts'
 import { entryKey, entryPrefix, type StateDatabase, type StorePartition } from './state-database.ts'
 
 /** An offset range of a changelog. The default is everything that the changelog currently contains. */
@@ -250,7 +250,8 @@ function changelogOf({ store, partition }: StorePartition): NamedPartition {
 
 /** Converts a changelog record to a database operation. Returns undefined for a record without a key. */
 function toOperation({ store, prefix, extent }: Restore, record: ConsumedRecord): Operation | undefined {
-  const { key, value, offset } = record
+  const { key, offset } = record
+  const value = storedRow(store, record)
   if (key === null) return undefined
   const full = store.isTable ? entryKey(prefix, 0, keyText(key)) : Buffer.concat([prefix, key])
   if (value === null) return { type: 'del', key: full }

@@ -64,7 +64,7 @@ function decodeRows(shape: StateShape, bytes: Buffer, value: Buffer): readonly S
   // For `every`, only bucket 0 holds rows. The other buckets only index due times.
   if (shape.by === 'every') return bucket === 0 ? [{ key, value: noPrefix, time: Number(String(value)) }] : []
   const { windows } = shape
-  if (windows === undefined) return [{ key, value: bufferOf(readableState(value)) }]
+  if (windows === undefined) return bucket === 0 ? [{ key, value: bufferOf(readableState(value)) }] : []
   if (!('gapMs' in windows))
     return [
       {

@@ -6,22 +6,29 @@ import type { Cluster } from '../../../client/cluster.ts'
 import { ProgramError } from '../core/failures.ts'
 import type { Plan } from '../core/types.ts'
 import type { CommittedNotes } from './task-notes.ts'
+import { sourceTopics } from '../plan.ts'
 
-/** An input topic has more partitions than the current plan. */
-export class PartitionsAddedError extends Error {}
+/** An input topic has more partitions than the current plan, or has been deleted. */
+export class InputChangedError extends Error {}
 
 /** Returns the total number of tasks across all processes. */
 export function taskCount({ parts }: Plan): number {
   return parts.reduce((sum, { partitions }) => sum + partitions, 0)
 }
 
-/** Throws PartitionsAddedError if an input topic has more partitions than planned. Also throws ClientError. */
-export async function checkInputs(cluster: Cluster, { parts }: Plan): Promise<void> {
+/** Throws InputChangedError if an input topic is not the planned one. Also throws ClientError. */
+export async function checkInputs(cluster: Cluster, { parts, topicIds }: Plan): Promise<void> {
   const planned = new Map(parts.flatMap(({ inputs, partitions }) => inputs.map(({ topic }) => [topic, partitions])))
   const { topics } = await cluster.metadata([...planned.keys()])
-  for (const { name, partitions } of topics)
-    if (partitions.length > (planned.get(name) ?? Infinity))
-      throw new PartitionsAddedError(
+  const sources = sourceTopics(parts.flatMap(({ graph }) => graph))
+  for (const { name, id, error, partitions } of topics)
+    if (
+      sources.includes(name) &&
+      (error === 'UNKNOWN_TOPIC_OR_PARTITION' || (error === 'NONE' && id !== (topicIds?.get(name) ?? id)))
+    )
+      throw new InputChangedError(`Topic "${name}" was deleted. The program restarts when the topic exists again.`)
+    else if (partitions.length > (planned.get(name) ?? Infinity))
+      throw new InputChangedError(
         `Topic "${name}" now has ${partitions.length} partitions. The program will include them in 10 s.`,
       )
 }

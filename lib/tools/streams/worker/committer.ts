@@ -19,6 +19,7 @@ import type { RunningTask, TaskCommit } from './running-task.ts'
 interface CommitterDeps {
   readonly plan: Plan
   readonly cluster: Cluster
+  readonly producerCluster: Cluster
   readonly database: StateDatabase
   readonly isTransactional: boolean
 }
@@ -46,7 +47,7 @@ export class Committer {
   /** Aborts any transaction left open by this process or its predecessor. Called at startup and after a failure. */
   async recover(): Promise<void> {
     if (this.#writer !== undefined) return
-    const { cluster, plan, database, isTransactional } = this.#deps
+    const { producerCluster: cluster, plan, database, isTransactional } = this.#deps
     const options = {
       timeoutMs: transactionMs,
       onOutcome: ({ topic, partition, baseOffset, records }: BatchOutcome) =>
@@ -152,12 +153,17 @@ async function appendChanges(
   }
 }
 
+/** Consecutive results usually share their headers. */
+let lastHeaders: { readonly given?: OutputRecord['headers']; readonly named: NonNullable<ProducerRecord['headers']> } =
+  { named: [] }
+
 function toProducerRecord({ partition, key, value, timestamp, headers }: OutputRecord): ProducerRecord {
-  const plain = { key: toBuffer(key), value, timestamp }
   // This is the fast path for most records. Building the optional fields would double the cost.
-  if (headers.length === 0 && partition === undefined) return plain
-  const named = headers.map(([name, content]) => ({ key: name, value: toBuffer(content) }))
-  return { ...plain, headers: named, ...(partition !== undefined && { partition }) }
+  if (headers.length === 0 && partition === undefined) return { key: toBuffer(key), value, timestamp }
+  if (headers !== lastHeaders.given)
+    lastHeaders = { given: headers, named: headers.map(([name, content]) => ({ key: name, value: toBuffer(content) })) }
+  const record = { key: toBuffer(key), value, timestamp, headers: lastHeaders.named }
+  return partition === undefined ? record : { ...record, partition }
 }
 
 function toBuffer(value: StateValue | null): Buffer | null {

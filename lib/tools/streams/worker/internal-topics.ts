@@ -23,7 +23,7 @@ export function versionTopics({ program, parts }: Plan): readonly string[] {
   return tables.map(({ name }) => internalTopic(program, versionsStore(name), 'changelog'))
 }
 
-/** Creates the internal topics, and returns the plan with the size limits of all topics. Throws KafkaError. */
+/** Creates the internal topics, and returns the plan with the limits of all topics. Throws KafkaError. */
 export async function prepareTopics(cluster: Cluster, plan: Plan, warn: (text: string) => void): Promise<Plan> {
   const optional = versionTopics(plan)
   const denied = new Set<string>()
@@ -46,9 +46,16 @@ export async function prepareTopics(cluster: Cluster, plan: Plan, warn: (text: s
     stores: part.stores.filter(({ changelog }) => !denied.has(changelog)),
   }))
   const written = new Set([...topics.map(({ name }) => name), ...outputTopics(plan)])
-  const described = await describeTopicsConfigs(cluster, [...written], ['max.message.bytes'], timeoutMs)
-  const limits = [...described].map(([topic, [limit]]) => [topic, Number(limit?.value ?? Infinity)] as const)
-  return { ...plan, topics, parts, maxRecordBytes: new Map(limits) }
+  const names = ['max.message.bytes', 'message.timestamp.after.max.ms', 'message.timestamp.type']
+  const [maxRecordBytes, maxAheadMs] = [new Map<string, number>(), new Map<string, number>()]
+  for (const [topic, own] of await describeTopicsConfigs(cluster, [...written], names, timeoutMs)) {
+    const [bytes, aheadMs, type] = names.map((wanted) => own.find(({ name }) => name === wanted)?.value)
+    maxRecordBytes.set(topic, Number(bytes ?? Infinity))
+    const isChangelog = topics.some(({ name, kind }) => name === topic && kind === 'changelog')
+    if (!isChangelog && type !== 'LogAppendTime' && topic !== plan.errorTopic)
+      maxAheadMs.set(topic, Number(aheadMs ?? Infinity))
+  }
+  return { ...plan, topics, parts, maxRecordBytes, maxAheadMs }
 }
 
 /** Creates the missing topics. Throws if creation fails or an existing topic has the wrong partition count. */

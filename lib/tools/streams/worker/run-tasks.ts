@@ -8,18 +8,21 @@ import { hasTransactions } from '../../../client/producer/transactional-producer
 import { ChangelogReader } from '../state/changelog-reader.ts'
 import type { Graph } from '../core/graph.ts'
 import type { Plan } from '../core/types.ts'
-import { internalTopic, planOf } from '../plan.ts'
 import { StateDatabase } from '../state/state-database.ts'
-import { PartitionsAddedError, checkTables, taskCount } from './added-partitions.ts'
+import { checkInputs, checkTables, InputChangedError, taskCount } from './added-partitions.ts'
 import { prepareTopics } from './internal-topics.ts'
-import { inputSchemaLoading } from './schemas.ts'
+import { inputSchemaLoading, pinOf } from './schemas.ts'
 import { Standbys } from './standbys.ts'
-import { collectShapes, compareShapes, lastShapes, type StateShapes } from './state-shapes.ts'
+import { collectShapes, compareShapes, lastRun, type StateShapes } from './state-shapes.ts'
 import { fetchNotes, hasRoomFor } from './task-notes.ts'
 import { Worker } from './worker.ts'
 import { showingDenials } from '../../../client/background-denials.ts'
 import { noteFirstCommit, requireFirstRun } from './lost-offsets.ts'
 import { createDirectory, flushPath } from '../../../platform/durable-files.ts'
+import { sourceTopics } from '../plan.ts'
+import { planIn } from './cluster-plan.ts'
+import type { TaskDeps } from './task-opener.ts'
+import { checkIdentities, checkOffsetOwner, topicIdsOf } from './input-identities.ts'
 
 /** Settings for `runTasks`. */
 export interface RunSettings {
@@ -28,6 +31,10 @@ export interface RunSettings {
   readonly stateFolder: string
   /** Whether to keep standby replicas of the state of tasks that run in other processes. */
   readonly hasStandbys: boolean
+  /** Whether to continue with a recreated table, or with offsets that the program did not commit. */
+  readonly acceptsInputs?: boolean | undefined
+  /** Whether the outputs must exist, because other programs read them. By default, the broker may create them. */
+  readonly requiresOutputs?: boolean
   /** Prints a status message for the user. */
   readonly say: (text: string) => void
   /** Prints a warning about dropped records. The default is `say`. */
@@ -39,6 +46,7 @@ export interface RunSettings {
 }
 
 const requestMs: Millis = 30_000
+const inputPollMs: Millis = 500
 /**
  * The longest wait for a task assignment. It exceeds the session timeout of a crashed process, so a process that still
  * has no tasks by then is a spare.
@@ -47,13 +55,21 @@ const longestWaitMs: Millis = 15_000
 
 /** Resolves when `signal` is aborted. Throws KafkaError, StorageError, and errors from the program's own code. */
 export async function runTasks(graph: Graph, settings: RunSettings): Promise<void> {
-  for (;;)
+  const { cluster, signal } = settings
+  for (let { acceptsInputs } = settings; ; acceptsInputs = false)
     try {
-      return await runPlan(graph, settings)
+      return await runPlan(graph, { ...settings, acceptsInputs })
     } catch (error) {
-      if (!(error instanceof PartitionsAddedError)) throw error
+      if (!(error instanceof InputChangedError)) throw error
       settings.say(error.message)
+      while (!signal.aborted && (await lacksInput(cluster, graph))) await cluster.delay(inputPollMs)
+      if (signal.aborted) return
     }
+}
+
+async function lacksInput(cluster: Cluster, { steps }: Graph): Promise<boolean> {
+  const { topics } = await cluster.retry(requestMs, () => cluster.metadata(sourceTopics(steps)))
+  return topics.some(({ error }) => error === 'UNKNOWN_TOPIC_OR_PARTITION')
 }
 
 async function createStateFolder(folder: string, mode: number): Promise<void> {
@@ -62,13 +78,15 @@ async function createStateFolder(folder: string, mode: number): Promise<void> {
   await flushPath(join(folder, '.gitignore'))
 }
 
-/** Runs the program with one plan. Throws PartitionsAddedError when the plan has to be rebuilt. */
+/** Runs the program with one plan. Throws InputChangedError when the plan has to be rebuilt. */
 async function runPlan(graph: Graph, settings: RunSettings): Promise<void> {
   const { stateFolder, hasStandbys, say, warn = say, signal } = settings
   const onRetry = showingDenials(settings.onRetry, warn)
   const { options, deps: clusterDeps } = settings.cluster
-  const connect = (): Cluster => new Cluster({ ...options, allowAutoTopicCreation: true }, clusterDeps)
-  const [cluster, changelogCluster] = [connect(), connect()]
+  const connect = (allowAutoTopicCreation = false): Cluster =>
+    new Cluster({ ...options, allowAutoTopicCreation }, clusterDeps)
+  // Only the producer may create topics, so that a deleted input stays deleted.
+  const [cluster, changelogCluster, producerCluster] = [connect(), connect(), connect(!settings.requiresOutputs)]
   const { clock, random } = cluster.deps
   let database: StateDatabase | undefined
   try {
@@ -94,6 +112,7 @@ async function runPlan(graph: Graph, settings: RunSettings): Promise<void> {
     let noted: Promise<void> | undefined
     const worker = new Worker({
       ...deps,
+      producerCluster,
       isTransactional,
       warn,
       onRetry,
@@ -111,20 +130,27 @@ async function runPlan(graph: Graph, settings: RunSettings): Promise<void> {
         )
       },
     })
-    const stop = (): void => void worker.close()
-    signal.addEventListener('abort', stop, { once: true })
-    if (signal.aborted) stop()
-    try {
-      if (hasStandbys) void standbys.followTables()
-      await worker.run()
-    } finally {
-      signal.removeEventListener('abort', stop)
-      changelogs.close()
-    }
+    if (hasStandbys) void standbys.followTables()
+    await runWorker(worker, deps, signal)
   } finally {
     await database?.close()
-    cluster.close()
-    changelogCluster.close()
+    for (const client of [cluster, changelogCluster, producerCluster]) client.close()
+  }
+}
+
+async function runWorker(worker: Worker, { cluster, plan, changelogs }: TaskDeps, signal: AbortSignal): Promise<void> {
+  const stop = (): void => void worker.close()
+  signal.addEventListener('abort', stop, { once: true })
+  if (signal.aborted) stop()
+  try {
+    await worker.run()
+  } catch (error) {
+    // A request can fail because of a deleted input before the periodic check has noticed the deletion.
+    const cause = error instanceof ResponseError && (await checkInputs(cluster, plan).catch((found: unknown) => found))
+    throw cause instanceof InputChangedError ? cause : error
+  } finally {
+    signal.removeEventListener('abort', stop)
+    changelogs.close()
   }
 }
 
@@ -133,17 +159,29 @@ async function prepare(
   cluster: Cluster,
   plan: Plan,
   folder: string,
-  { say, warn = say }: RunSettings,
+  { say, warn = say, acceptsInputs = false }: RunSettings,
 ): Promise<{ readonly plan: Plan; readonly isTransactional: boolean }> {
   const committed = await fetchNotes(cluster, plan.program, requestMs)
+  const topicIds = await topicIdsOf(cluster, plan)
+  if (!acceptsInputs) {
+    checkIdentities({ ...plan, topicIds }, lastRun(committed)?.topicIds)
+    await checkOffsetOwner(cluster, { ...plan, topicIds }, committed, warn)
+  }
   checkTables(plan, committed)
+  for (const input of plan.parts.flatMap(({ inputs }) => inputs))
+    pinOf(input)?.restore(
+      committed.flatMap(({ topic, pinnedSchema = [] }) => (topic === input.topic ? pinnedSchema : [])),
+    )
   if (committed.length === 0) await requireFirstRun({ plan, cluster, folder })
-  for (const message of stateMessages(plan, lastShapes(committed), cluster.deps.clock.now())) say(message)
+  for (const message of stateMessages(plan, lastRun(committed)?.shapes, cluster.deps.clock.now())) say(message)
   const prepared = await prepareTopics(cluster, plan, warn)
   const isTransactional = await cluster.retry(requestMs, () => hasTransactions(cluster))
   if (!isTransactional)
     say('This cluster does not support transactions, so some records may be processed twice after a failure.')
-  return { plan: prepared, isTransactional }
+  return {
+    plan: { ...prepared, topicIds: new Map([...(await topicIdsOf(cluster, prepared)), ...topicIds]) },
+    isTransactional,
+  }
 }
 
 /** Yields the startup messages about the program's state. Throws ProgramError if the state is incompatible. */
@@ -153,20 +191,4 @@ function* stateMessages(plan: Plan, before: StateShapes | undefined, at: Timesta
   const times = plan.parts.length > 1 ? Math.max(...plan.parts.map(({ partitions }) => partitions)) : 1
   if (!hasRoomFor({ at, shapes: collectShapes(plan) }, times))
     yield 'The list of state stores is too long to be committed with the offsets, so the next run may not detect incompatible state, and "samsa stream state" may not work. Use shorter store names, or split the program.'
-}
-
-/** Builds the plan for the cluster's current topics. Throws KafkaError or ProgramError. */
-export async function planIn(cluster: Cluster, graph: Graph): Promise<Plan> {
-  const names = graph.steps.flatMap((step) => {
-    if (step.kind === 'keyBy') return internalTopic(graph.name, step.name, 'repartition')
-    return step.kind === 'stream' || step.kind === 'table' ? step.topic : []
-  })
-  const { topics } = await cluster.retry(requestMs, () => cluster.metadata([...new Set(names)]))
-  for (const { name: topic, error } of topics)
-    if (error === 'TOPIC_AUTHORIZATION_FAILED') throw new ResponseError(error, '', null, { topic, operation: 'read' })
-  const counts = new Map(
-    topics.flatMap(({ name, error, partitions }) => (error === 'NONE' ? [[name, partitions.length]] : [])),
-  )
-  const countOf = (topic: string): number | undefined => counts.get(topic)
-  return planOf(graph, countOf, countOf)
 }

@@ -17,6 +17,8 @@ export interface RunOptions extends Partial<ClientOptions> {
    * Keeps standby replicas of the state of other processes' tasks, so that this process can take them over immediately.
    */
   readonly standby?: boolean
+  /** Continues with a table that was recreated, or with offsets that another application has committed. */
+  readonly acceptInputs?: boolean
   /** Called with status messages, and with warnings about dropped records, which otherwise are process warnings. */
   readonly onMessage?: (text: string) => void
   /** Called with each error that is retried. */
@@ -36,6 +38,7 @@ export async function runProgram(graph: Graph, options: RunOptions = {}): Promis
         cluster,
         stateFolder: stateDir,
         hasStandbys: standby,
+        acceptsInputs: options.acceptInputs,
         say: onMessage,
         warn: options.onMessage ?? ((text) => warn(`${graph.name}: ${text}`)),
         onRetry,

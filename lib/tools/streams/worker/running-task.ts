@@ -6,10 +6,11 @@ import type { Assignment } from '../../../client/consumer/position.ts'
 import type { RecordStream } from '../../../client/consumer/fetched-batches.ts'
 import type { NamedPartition } from '../../../client/topic-partition.ts'
 import type { LeaderEpochs } from '../../../client/consumer/leader-epochs.ts'
-import type { OutputRecord, Subtopology, Task } from '../core/types.ts'
+import type { Input, OutputRecord, Subtopology, Task } from '../core/types.ts'
 import type { Warning } from '../core/warnings.ts'
 import type { StoreChanges, TaskState } from '../state/task-state.ts'
 import { formatNotes, type TaskCounts, type TaskNotes } from './task-notes.ts'
+import { pinOf } from './schemas.ts'
 
 /** The work of one task that must be committed in a single transaction. */
 export interface TaskCommit {
@@ -61,6 +62,7 @@ export class RunningTask {
   /** The difference between the wall clock and the monotonic clock. */
   readonly #clockOffsetMs: Millis
   readonly #startedWith: string
+  #outputTime: string | undefined
   #counts: TaskCounts = { late: 0, unmatched: 0, failed: 0 }
 
   constructor(options: {
@@ -110,14 +112,19 @@ export class RunningTask {
     return this.#task.sentBytes + this.#state.changedBytes
   }
 
-  add(batch: RecordStream, now: Millis): void {
+  add(batch: RecordStream, now: Millis, receivedAt: Timestamp): void {
     const { topic, count, nextOffset, endOffset } = batch
     const input = this.#progress.get(topic)
     if (input === undefined || nextOffset <= input.nextOffset) return
     input.nextOffset = nextOffset
     input.endOffset = Math.max(input.endOffset, endOffset)
     if (count > 0) input.receivedAt = now
-    this.#task.add({ topic, records: batch.records, count, nextOffset, endOffset: input.endOffset })
+    this.#task.add({ topic, records: batch.records, count, nextOffset, endOffset: input.endOffset, receivedAt })
+  }
+
+  /** See `Task.follow`. */
+  follow(topic: string, offset: Offset, marker: string): void {
+    this.#task.follow(topic, offset, marker)
   }
 
   /**
@@ -200,10 +207,11 @@ export class RunningTask {
    * Returns the work to commit since the last call, or undefined if there is none. Must not be called while `loading`.
    */
   take(): TaskCommit | undefined {
-    const { records, positions, warnings, ...counts } = this.#task.take()
+    const { records, positions, warnings, outputTime, ...counts } = this.#task.take()
     this.#count(counts)
     const changes = this.#state.take()
-    let hasMoved = records.sizeBytes > 0 || changes.length > 0
+    let hasMoved = records.sizeBytes > 0 || changes.length > 0 || outputTime !== this.#outputTime
+    this.#outputTime = outputTime
     const offsets = positions.map(({ topic, nextOffset, metadata }, index): NewOffset => {
       const input = this.#progress.get(topic)
       hasMoved ||= input?.takenOffset !== nextOffset
@@ -211,6 +219,8 @@ export class RunningTask {
       const ofInput = {
         partitions: this.part.partitions,
         metadata,
+        outputTime,
+        pinnedSchema: pinOf(this.part.inputs.find((own) => own.topic === topic) as Input)?.current(),
         receivedAt: input?.isInternal === false ? input.receivedAt + this.#clockOffsetMs : undefined,
         skipOffsets: input?.skipOffsets.filter((offset) => offset >= nextOffset) ?? [],
       }

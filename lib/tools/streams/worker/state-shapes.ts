@@ -37,6 +37,8 @@ function shapeOf(step: Step): StateShape | undefined {
       return { by: 'table', topic: step.topic }
     case 'aggregate':
       return { by: step.operator }
+    case 'stateful':
+      return { by: 'aggregate' }
     case 'window':
       return { by: step.operator, windows: step.windows }
     case 'joinWithin':
@@ -56,12 +58,14 @@ export interface StartedWith {
    */
   readonly at: Timestamp
   readonly shapes: StateShapes
+  /** The ids of the topics that the state belongs to. */
+  readonly topicIds?: Readonly<Record<string, string | undefined>> | undefined
 }
 
-/** Returns the shapes of the program's most recent run, or undefined if they are unknown. */
-export function lastShapes(committed: readonly { readonly state: StartedWith | undefined }[]): StateShapes | undefined {
+/** Returns the description of the program's most recent run, or undefined if it is unknown. */
+export function lastRun(committed: readonly { readonly state: StartedWith | undefined }[]): StartedWith | undefined {
   const all = committed.flatMap(({ state }) => state ?? [])
-  return all.reduce<StartedWith | undefined>((last, run) => (run.at >= (last?.at ?? 0) ? run : last), undefined)?.shapes
+  return all.reduce<StartedWith | undefined>((last, run) => (run.at >= (last?.at ?? 0) ? run : last), undefined)
 }
 
 /**
@@ -74,6 +78,13 @@ export function compareShapes(plan: Plan, before: StateShapes): readonly string[
   const messages: string[] = []
   for (const [name, shape] of Object.entries(now)) {
     const last = before[name]
+    const needsAllInput = plan.parts.some(({ graph }) =>
+      graph.some((step) => step.kind === 'stateful' && step.name === name),
+    )
+    if (needsAllInput && last?.signature !== shape.signature)
+      throw new ProgramError(
+        `The query of "${plan.program}" has changed, so its table must be computed again from all rows. Restore the query, or start over with "samsa stream reset".`,
+      )
     if (last === undefined) {
       if (shape.by !== 'table')
         messages.push(`State "${name}" is new. It starts empty and includes only records processed from now on.`)

@@ -22,6 +22,10 @@ export interface TaskNotes extends TaskCounts {
   readonly partitions: number
   /** The core task's own metadata, which holds its stream time. */
   readonly metadata: string
+  /** The time marker for the programs that read this task's output. */
+  readonly outputTime?: string | undefined
+  /** See `SchemaReader.pin`. */
+  readonly pinnedSchema?: string | undefined
   /** The wall-clock time at which the partition last delivered a record, so that idleness continues after a restart. */
   readonly receivedAt?: Timestamp | undefined
   /** The offsets that `samsa stream skip` has named, and that the program has not passed yet. */
@@ -37,6 +41,8 @@ export interface CommittedNotes extends TaskNotes {
   readonly topic: string
   readonly partition: number
   readonly offset: Offset
+  /** Whether a stream program or its reset has committed the offset. */
+  readonly isOwn: boolean
 }
 
 /** Brokers accept at most 4096 bytes of offset metadata. */
@@ -44,15 +50,27 @@ const maxLength = 4000
 
 /** Returns whether the state shapes leave enough room for the counts of a task and this many stream times. */
 export function hasRoomFor(state: StartedWith, times: number): boolean {
-  const [countsBytes, timeBytes] = [100, 9]
+  const [countsBytes, timeBytes] = [160, 9]
   return Buffer.byteLength(JSON.stringify(state)) + countsBytes + times * timeBytes <= maxLength
 }
 
 /** Serializes the metadata of an offset. `state` is a `StartedWith` as JSON. */
 export function formatNotes(notes: Omit<TaskNotes, 'state'>, state: string | undefined): string {
-  const { late, unmatched, failed, partitions, metadata, receivedAt, skipOffsets = [] } = notes
+  const {
+    late,
+    unmatched,
+    failed,
+    partitions,
+    metadata,
+    outputTime,
+    pinnedSchema,
+    receivedAt,
+    skipOffsets = [],
+  } = notes
   const text = [
     `${late} ${failed} ${partitions} ${metadata} ${retainMarker}`,
+    ...(outputTime === undefined ? [] : [`outputTime=${outputTime.replaceAll(' ', ',')}`]),
+    ...(pinnedSchema === undefined ? [] : [`pinnedSchema=${pinnedSchema}`]),
     ...(receivedAt === undefined ? [] : [`receivedAt=${Math.floor(receivedAt)}`]),
     ...(skipOffsets.length === 0 ? [] : [`skipOffsets=${skipOffsets.join()}`]),
     ...(unmatched === 0 ? [] : [`unmatched=${unmatched}`]),
@@ -64,8 +82,20 @@ export function formatNotes(notes: Omit<TaskNotes, 'state'>, state: string | und
 
 /** Parses offset metadata. Metadata from another source, such as an offset reset, yields zero counts. */
 export function parseNotes(text: string): TaskNotes {
-  const [, late = 0, failed = 0, partitions = 0, metadata = '', receivedAt, skipOffsets, unmatched = 0, state] =
-    /^(\d+) (\d+) (\d+) (.*?)(?: receivedAt=(\d+))?(?: skipOffsets=([\d,]+))?(?: unmatched=(\d+))?(?: operators=(\{.*\}))?$/s.exec(
+  const [
+    ,
+    late = 0,
+    failed = 0,
+    partitions = 0,
+    metadata = '',
+    outputTime,
+    pinnedSchema,
+    receivedAt,
+    skipOffsets,
+    unmatched = 0,
+    state,
+  ] =
+    /^(\d+) (\d+) (\d+) (.*?)(?: outputTime=(\S+))?(?: pinnedSchema=(\S+))?(?: receivedAt=(\d+))?(?: skipOffsets=([\d,]+))?(?: unmatched=(\d+))?(?: operators=(\{.*\}))?$/s.exec(
       text,
     ) ?? []
   return {
@@ -74,6 +104,8 @@ export function parseNotes(text: string): TaskNotes {
     failed: Number(failed),
     partitions: Number(partitions),
     metadata: metadata.replace(` ${retainMarker}`, ''),
+    ...(outputTime !== undefined && { outputTime: outputTime.replaceAll(',', ' ') }),
+    ...(pinnedSchema !== undefined && { pinnedSchema }),
     ...(receivedAt !== undefined && { receivedAt: Number(receivedAt) }),
     ...(skipOffsets !== undefined && { skipOffsets: skipOffsets.split(',').map(Number) }),
     state: state === undefined ? undefined : (JSON.parse(state) as StartedWith),
@@ -91,6 +123,7 @@ export async function fetchNotes(
     topic,
     partition,
     offset,
+    isOwn: /^\d+ \d+ \d+ /.test(metadata),
     ...parseNotes(metadata),
   }))
 }

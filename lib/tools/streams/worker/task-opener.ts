@@ -8,7 +8,7 @@ import { GroupCoordinator } from '../../../client/group-coordinator.ts'
 import { type NamedPartition, partitionKey } from '../../../client/topic-partition.ts'
 import { SubtopologyTask } from '../core/task.ts'
 import { storeAhead } from '../core/rows-ahead.ts'
-import type { Subtopology, Plan, Store } from '../core/types.ts'
+import type { Plan, Store, Subtopology } from '../core/types.ts'
 import type { ChangelogReader } from '../state/changelog-reader.ts'
 import type { StateDatabase } from '../state/state-database.ts'
 import { CacheBudget, TaskState } from '../state/task-state.ts'
@@ -16,6 +16,7 @@ import { checkInputs } from './added-partitions.ts'
 import { type InputStart, RunningTask } from './running-task.ts'
 import { collectShapes, type StartedWith } from './state-shapes.ts'
 import { parseNotes } from './task-notes.ts'
+import { identitiesOf } from './input-identities.ts'
 
 /** Dependencies for starting tasks. */
 export interface TaskDeps {
@@ -38,14 +39,18 @@ export class TaskOpener {
 
   constructor(deps: TaskDeps) {
     this.#deps = deps
-    const state: StartedWith = { at: deps.cluster.deps.clock.now(), shapes: collectShapes(deps.plan) }
+    const state: StartedWith = {
+      at: deps.cluster.deps.clock.now(),
+      shapes: collectShapes(deps.plan),
+      topicIds: identitiesOf(deps.plan),
+    }
     this.#startedWith = JSON.stringify(state)
     this.#coordinator = new GroupCoordinator(deps.cluster, deps.plan.program)
   }
 
   /**
    * Opens the tasks whose inputs are these partitions, and stops early once `isCancelled` returns true. Throws
-   * KafkaError, StorageError, PartitionsAddedError, or an error from a task.
+   * KafkaError, StorageError, InputChangedError, or an error from a task.
    */
   async open(partitions: readonly NamedPartition[], isCancelled: () => boolean): Promise<readonly RunningTask[]> {
     // Every process runs this check after a rebalance, so an old plan and a new plan never run side by side.

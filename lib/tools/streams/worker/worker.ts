@@ -12,21 +12,23 @@ import { truncationText } from '../../../client/consumer/consumer-options.ts'
 import { GroupConsumer } from '../../../client/consumer/group-consumer.ts'
 import type { RecordStream } from '../../../client/consumer/fetched-batches.ts'
 import type { Assignment } from '../../../client/consumer/position.ts'
-import { ResponseError, KafkaError, shouldRetry } from '../../../client/errors.ts'
+import { KafkaError, ResponseError, shouldRetry } from '../../../client/errors.ts'
 import { type NamedPartition, partitionKey } from '../../../client/topic-partition.ts'
 import { WarningLog } from '../core/warnings.ts'
-import { PartitionsAddedError, checkInputs, taskCount } from './added-partitions.ts'
+import { checkInputs, InputChangedError, taskCount } from './added-partitions.ts'
 import { Committer } from './committer.ts'
 import { QuietInputs } from './quiet-inputs.ts'
 import type { RunningTask } from './running-task.ts'
 import { inputSchemaLoading } from './schemas.ts'
-import { TableCopies } from './table-copies.ts'
 import { TableEnds } from './table-ends.ts'
 import { taskAssignor } from './task-assignor.ts'
-import { TaskOpener, type TaskDeps } from './task-opener.ts'
+import { type TaskDeps, TaskOpener } from './task-opener.ts'
+import type { Cluster } from '../../../client/cluster.ts'
+import { UpstreamPrograms } from './upstream-programs.ts'
 
 /** Dependencies of a streams worker. */
 export interface WorkerDeps extends TaskDeps {
+  readonly producerCluster: Cluster
   readonly isTransactional: boolean
   /** Called with each error that is retried. */
   readonly onRetry: (error: Error) => void
@@ -67,7 +69,7 @@ export class Worker {
   readonly #committer: Committer
   readonly #consumer: Fetcher
   readonly #tableEnds: TableEnds
-  readonly #tableCopies: TableCopies
+  readonly #upstream: UpstreamPrograms
   readonly #warnings = new WarningLog()
   #members: GroupConsumer | undefined
   #tasks: readonly RunningTask[] = []
@@ -85,10 +87,10 @@ export class Worker {
     this.#deps = deps
     this.#opener = new TaskOpener(deps)
     this.#committer = new Committer(deps)
-    this.#tableCopies = new TableCopies(deps.cluster, deps.plan, () => this.#isClosed)
+    this.#upstream = new UpstreamPrograms({ ...deps, isClosed: () => this.#isClosed })
     this.#tableEnds = new TableEnds({
       pause: () => deps.cluster.delay(tableEndsMs),
-      endsOf: (tables) => this.#tableCopies.endsOf(tables),
+      endsOf: (tables) => this.#upstream.endsOf(tables),
       release: (task, batch) => {
         if (this.#byInput.get(partitionKey(batch)) === task) this.#add(task, batch)
       },
@@ -209,12 +211,12 @@ export class Worker {
   async #hold(task: RunningTask, batch: RecordStream): Promise<void> {
     const room = this.#tableEnds.hold(task, batch)
     // The held batches may be waiting for rows that this process has to read and copy first.
-    if (room !== undefined && this.#tableCopies.hasAny) this.#pause(batch)
+    if (room !== undefined && this.#deps.plan.topics.some(({ kind }) => kind === 'table')) this.#pause(batch)
     else await room
   }
 
   #add(task: RunningTask, batch: RecordStream): void {
-    task.add(batch, this.#now())
+    task.add(batch, this.#now(), this.#deps.cluster.deps.clock.now())
     this.#process(task)
     if (task.waiting(batch.topic) > maxQueuedRecords) this.#pause(batch)
   }
@@ -257,6 +259,11 @@ export class Worker {
       const startedAt = this.#now()
       await this.#commit()
       for (const text of this.#warnings.due(this.#now())) this.#deps.warn(text)
+      void this.#upstream.reportTimes(this.#tasks).then(
+        (hasChanged) => hasChanged && this.#processAll(),
+        (error: unknown) =>
+          error instanceof KafkaError && shouldRetry(error) ? onRetry(error) : this.#isClosed || this.fail(error),
+      )
       const tookMs = this.#now() - startedAt
       // Wait longer after a slow commit, so that a busy cluster gets fewer and larger transactions.
       await cluster.delay(Math.max(1, tookMs, commitMs - tookMs))
@@ -265,7 +272,7 @@ export class Worker {
       void quietInputs.report(this.#tasks).then(() => this.#processAll(), onRetry)
       void this.#committer.cleanUp(this.#tasks).catch(onRetry)
       await checkInputs(cluster, plan).catch((error: unknown) => {
-        if (error instanceof PartitionsAddedError) this.fail(error)
+        if (error instanceof InputChangedError) this.fail(error)
       })
     }
   }

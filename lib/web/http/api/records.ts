@@ -11,12 +11,13 @@ import { body, query, whole } from '../input.ts'
 import type { Kafka } from '../kafka.ts'
 import { listing, listRecords } from '../records/listing.ts'
 import { checkPartition, only, rangesOf, readOnOwnClient } from '../records/reading.ts'
-import { decodeParameters, encodePlain, encodeWith, RecordSelector } from '../records/schemas.ts'
+import { decodeParameters, encodePlain, encodeWith, RecordSelector, warningsOf } from '../records/schemas.ts'
 import { streamed } from '../stream.ts'
 import { foreignNames } from './record-stream.ts'
 import type { AppBindings } from '../app-server.ts'
 import { reserveUntilClosed } from '../budget.ts'
 import { pageBytes } from '../records/merged.ts'
+import { afterEncoding } from '../../../values/headers.ts'
 
 const bytes = v.union(
   [v.null(), v.string(), v.strictObject({ base64: v.pipe(v.string(), v.base64('Expected base64.')) })],
@@ -56,17 +57,21 @@ export function recordRoutes(kafka: Kafka, stopped: AbortSignal): Hono {
   })
   routes.post('/topics/:topic/records', async (context) => {
     const { key, value, headers, ...options } = await body(context, newRecord)
+    const encodedKey = await encodeWith(kafka, options.keySubject, bytesOfJson(key))
+    const encodedValue =
+      options.proto === undefined
+        ? await encodeWith(kafka, options.subject, bytesOfJson(value), options.message)
+        : await encodePlain(kafka, options.proto, bytesOfJson(value))
+    const encoded = { key: options.keySubject !== undefined, value: (options.subject ?? options.proto) !== undefined }
     const record = {
-      key: await encodeWith(kafka, options.keySubject, bytesOfJson(key)),
-      value:
-        options.proto === undefined
-          ? await encodeWith(kafka, options.subject, bytesOfJson(value), options.message)
-          : await encodePlain(kafka, options.proto, bytesOfJson(value)),
-      headers: headers.map((header) => ({ key: header.key, value: bytesOfJson(header.value) })),
+      key: encodedKey.bytes,
+      value: encodedValue.bytes,
+      headers: afterEncoding(headers, encoded).map((header) => ({ key: header.key, value: bytesOfJson(header.value) })),
       ...(options.partition === undefined ? {} : { partition: options.partition }),
       ...(options.timestamp === undefined ? {} : { timestamp: options.timestamp }),
     } satisfies ProducerRecord
-    return context.json(await kafka.producer.send(context.req.param('topic'), record), 201)
+    const sent = await kafka.producer.send(context.req.param('topic'), record)
+    return context.json({ ...sent, ...warningsOf(encodedKey, encodedValue) }, 201)
   })
   return routes
 }

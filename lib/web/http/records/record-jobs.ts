@@ -89,6 +89,17 @@ function limited(part: DecodedJson | undefined, maxBytes: number): DecodedJson |
   }
 }
 
+/** An encoded key or value, with the warnings about rounded numbers and guessed messages. */
+export interface Encoded {
+  readonly bytes: Buffer | null
+  readonly warnings: readonly string[]
+}
+
+function encoded(encoder: PlainCodec | SchemaEncoder, json: Buffer): Encoded {
+  const warnings: string[] = []
+  return { bytes: encoder.encodeText(json.toString(), (text) => warnings.push(text)), warnings }
+}
+
 /** The sandbox jobs for records, keyed by name. */
 export const recordJobs = {
   /** Decodes and filters records, and formats the matches as JSON. Throws SqlError. */
@@ -138,8 +149,8 @@ export const recordJobs = {
   },
 
   /** Encodes JSON text without a schema id. Throws ValueError. */
-  encodePlain({ plain, json }: { readonly plain: PlainMessage; readonly json: Buffer }): Buffer {
-    return new PlainCodec(plain).encodeText(json.toString())
+  encodePlain({ plain, json }: { readonly plain: PlainMessage; readonly json: Buffer }): Encoded {
+    return encoded(new PlainCodec(plain), json)
   },
 
   /** Encodes JSON text. Throws SchemaError and ValueError. */
@@ -148,7 +159,7 @@ export const recordJobs = {
     readonly source: SchemaSource
     readonly message: string | undefined
     readonly json: Buffer
-  }): Buffer {
-    return new SchemaEncoder(input.id, parseCached(input.source), input.message).encodeText(input.json.toString())
+  }): Encoded {
+    return encoded(new SchemaEncoder(input.id, parseCached(input.source), input.message), input.json)
   },
 }

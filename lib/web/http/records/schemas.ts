@@ -17,7 +17,7 @@ import type { Kafka } from '../kafka.ts'
 import { sandbox } from '../sandbox.ts'
 import { cutRecordJson } from './cut.ts'
 import { packRecords } from './packed-records.ts'
-import type { Match, Selected, Selection } from './record-jobs.ts'
+import type { Encoded, Match, Selected, Selection } from './record-jobs.ts'
 import type { PlainMessage } from '../../../schema/plain-protobuf.ts'
 import { HttpFailure } from '../failure.ts'
 
@@ -192,15 +192,23 @@ export async function encodeWith(
   subject: string | undefined,
   json: Buffer | null,
   message?: string,
-): Promise<Buffer | null> {
-  if (subject === undefined || json === null) return json
+): Promise<Encoded> {
+  if (subject === undefined || json === null) return { bytes: json, warnings: [] }
   const latest = await registry.version(subject)
   return sandbox.run('encode', { id: latest.id, source: await registry.resolve(latest, subject), message, json })
 }
 
 /** Encodes JSON text as an uploaded message. Rejects with HttpFailure, ValueError and SandboxError. */
-export async function encodePlain(kafka: Kafka, id: string, json: Buffer | null): Promise<Buffer | null> {
-  return json && sandbox.run('encodePlain', { plain: uploaded(kafka, id), json })
+export async function encodePlain(kafka: Kafka, id: string, json: Buffer | null): Promise<Encoded> {
+  return json === null
+    ? { bytes: null, warnings: [] }
+    : sandbox.run('encodePlain', { plain: uploaded(kafka, id), json })
+}
+
+/** Returns the member of a response that lists the warnings of encoding, if there are any. */
+export function warningsOf(...parts: readonly Encoded[]): Partial<Pick<Encoded, 'warnings'>> {
+  const warnings = parts.flatMap((part) => part.warnings)
+  return warnings.length === 0 ? {} : { warnings }
 }
 
 function uploaded({ protos }: Kafka, id: string): PlainMessage {

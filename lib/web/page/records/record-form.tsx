@@ -21,6 +21,7 @@ interface FormProps {
 interface Sent {
   readonly partition: number
   readonly offset: number
+  readonly warnings?: readonly string[]
 }
 
 /**
@@ -68,9 +69,7 @@ async function requestOf(
   }
   const [key, keySubject] = contentOf('key', text('key') === '' && again?.key !== '')
   const [value, subject] = contentOf('value', fields.has('tombstone'))
-  // A header that names the old schema would take precedence over the id in the newly encoded bytes.
-  const outdated = [keySubject && '__key_schema_id', subject && '__value_schema_id']
-  const headers = parseHeaders(text('headers'), again?.headers ?? []).filter((header) => !outdated.includes(header.key))
+  const headers = parseHeaders(text('headers'), again?.headers ?? [])
   const partition = text('partition') === '' ? undefined : Number(text('partition'))
   const isPlain = subject !== undefined && schemas.plain !== undefined
   const encoding = isPlain ? { proto: (await decodingOf(topic))['proto'] ?? '' } : { subject }
@@ -111,6 +110,7 @@ function Fields({ topic, again, onSent, schemas }: FormProps & { readonly schema
         <input name="tombstone" type="checkbox" defaultChecked={again?.value === null} /> Tombstone
       </label>
       {problem}
+      {sent?.warnings !== undefined && <p class="caution">{sent.warnings.join(' ')}</p>}
       <footer>
         {' '}
         {sent !== undefined && (
@@ -169,7 +169,7 @@ function PartFields({
       )}
       {!isKey && schema?.schemaType === 'PROTOBUF' && (
         <label>
-          Message <input name="message" placeholder="the first" />
+          Message <input name="message" placeholder="the first" defaultValue={again?.decodedValue?.message} />
         </label>
       )}
     </>

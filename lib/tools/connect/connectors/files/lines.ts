@@ -1,7 +1,7 @@
 /** Parses the bytes of a file into values: plain lines, NDJSON or CSV. */
 import { isUtf8 } from 'node:buffer'
 import type { ConfigValues } from '../../../../config/define.ts'
-import { parseJson } from '../../json.ts'
+import { parseJson } from '../../../../values/json.ts'
 import { ConfigError, type Data } from '../../types.ts'
 import { csvRecords } from './csv.ts'
 import type { FollowedFile } from './followed-file.ts'

@@ -1,6 +1,6 @@
 /** Appends records to a file: lines, NDJSON or CSV. */
 import { type FileHandle, open } from 'node:fs/promises'
-import { formatJson } from '../../json.ts'
+import { formatJson } from '../../../../values/json.ts'
 import { toJson } from '../../schema-json.ts'
 import { defineSink, RetryError, setting, type SinkRecord } from '../../types.ts'
 import { csvRecords, formatCsv } from './csv.ts'

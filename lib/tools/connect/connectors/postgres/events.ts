@@ -1,10 +1,10 @@
 /** Converts rows to change events with Debezium's keys, envelopes and topic names. */
-import { formatJson } from '../../json.ts'
+import { formatJson } from '../../../../values/json.ts'
 import type { ConnectRecord, Data, Field, Part, Schema } from '../../types.ts'
 import { quote, quoted, type TableName } from './catalog.ts'
 import type { Cell, Column, RowChange } from './pgoutput.ts'
 import { unavailableValue } from './placeholder.ts'
-import { type ValueOptions, type ValueType, valueType } from './values.ts'
+import { type ValueOptions, valueType, type ValueType } from './values.ts'
 import { decimalName } from '../../schema-json.ts'
 
 /** The origin of a change, which becomes part of an event's `source` field. */

@@ -1,7 +1,7 @@
 /**
  * Converts dates and times between numbers and PostgreSQL's ISO text format in UTC, such as "0044-03-15 12:30:00.5 BC".
  */
-import { dayMs } from '../../schema-json.ts'
+import { dayMs } from '../../../../values/times.ts'
 
 /** The day numbers that PostgreSQL uses internally for infinite dates. */
 const infiniteDays: Readonly<Record<string, number>> = { infinity: 2_147_483_647, '-infinity': -2_147_483_648 }

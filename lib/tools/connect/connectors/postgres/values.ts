@@ -2,7 +2,8 @@
  * Maps PostgreSQL types to Connect schemas and parses their values. docs/develop/change-data-capture.md lists the
  * differences from Debezium.
  */
-import { dateOf, dayMs, decimalName, logicalTypes } from '../../schema-json.ts'
+import { dateOf, decimalName, logicalTypes } from '../../schema-json.ts'
+import { dayMs } from '../../../../values/times.ts'
 import type { Data, Schema } from '../../types.ts'
 import type { TypeRef } from './pgoutput.ts'
 import { daysOf, microsOf, microsOfDay, msOf } from './times.ts'
@@ -124,7 +125,7 @@ function arrayType({ element, modifier }: PgType & TypeRef, options: ValueOption
 
 /** An unconstrained `numeric` becomes a string, because Connect's Decimal needs a fixed scale. */
 function numericType(modifier: number, mode: string): ValueType {
-  if (mode === 'precise' && modifier < 0) return { schema: { type: 'string' }, read: String }
+  if (mode === 'precise' && modifier < 0) return { schema: { type: 'string', declared: 'decimal' }, read: String }
   const precision = String((modifier - 4) >> 16)
   // The scale is a signed 11-bit number.
   const scale = (((modifier - 4) & 0x7ff) ^ 0x400) - 0x400
@@ -133,7 +134,7 @@ function numericType(modifier: number, mode: string): ValueType {
 
 function decimalType(mode: string, parameters: Schema['parameters'], read: (text: string) => string): ValueType {
   if (mode === 'double') return { schema: { type: 'double' }, read: (text) => float(read(text)) }
-  if (mode === 'string') return { schema: { type: 'string' }, read }
+  if (mode === 'string') return { schema: { type: 'string', declared: 'decimal' }, read }
   return { schema: { type: 'bytes', name: decimalName, version: 1, ...(parameters && { parameters }) }, read }
 }
 

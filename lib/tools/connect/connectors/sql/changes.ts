@@ -52,6 +52,7 @@ function keyOf(record: SinkRecord, state: Part, mode: string, names: readonly st
       )
     }
     case 'record_key': {
+      if (isUsable(record.namedKey, names)) return cellsOf(record.namedKey, fields)
       const { data, schema } = record.key
       if (isFields(data)) return cellsOf(record.key, fields)
       if (data === null) throw new TypeError('The record has no key.')
@@ -66,6 +67,15 @@ function keyOf(record: SinkRecord, state: Part, mode: string, names: readonly st
     default:
       return new Map()
   }
+}
+
+/** Whether named key columns fit `pk.fields`. A single null is stored as the key's text, which a primary key accepts. */
+function isUsable(namedKey: Part | undefined, names: readonly string[]): namedKey is Part {
+  const columns = namedKey?.data
+  if (!isFields(columns)) return false
+  const values = Object.values(columns)
+  const isComplete = names.length === 0 || (names.length === values.length && names.every((name) => name in columns))
+  return isComplete && (values.length > 1 || values[0] !== null || names.length === 0)
 }
 
 /** Returns the named fields, or all fields by default, after the cells of `first`. Throws if a field is missing. */

@@ -1,5 +1,5 @@
 /** Chooses column types for record data, and maps them to each database's SQL types. */
-import { ExactNumber } from '../../json.ts'
+import { JsonNumber } from '../../../../values/json.ts'
 import type { Data, Schema } from '../../types.ts'
 import type { DatabaseKind } from './address.ts'
 import { timeKind } from './times.ts'
@@ -59,8 +59,17 @@ const typesBySchema: Readonly<Record<string, ScalarType>> = {
   'io.debezium.data.Uuid': 'uuid',
 }
 
+const typesByHeader = new Map<string, ScalarType>([
+  ...(['decimal', 'double', 'bytes', 'json', 'uuid', 'date', 'time', 'timestamp', 'timestamptz'] as const).map(
+    (type) => [type, type] as const,
+  ),
+  ['float', 'real'],
+  ['number', 'fraction'],
+])
+
 /** Chooses the column type for a value. Returns undefined for a null without a schema, whose type is unknown. */
 export function columnType(data: Data, schema: Schema | undefined): ColumnType | undefined {
+  if (schema?.declared !== undefined) return typesByHeader.get(schema.declared) ?? columnType(data, undefined)
   const declared = schema && (timeKind(schema) ?? typesBySchema[schema.name ?? ''] ?? typesBySchema[schema.type])
   if (declared === 'decimal' && Number(schema?.parameters?.['connect.decimal.precision']) <= 15) return 'shortDecimal'
   if (declared !== undefined) return declared
@@ -69,7 +78,7 @@ export function columnType(data: Data, schema: Schema | undefined): ColumnType |
     return element === 'json' || isArray(element) ? 'json' : `${element}[]`
   }
   if (typeof data === 'number') return Number.isInteger(data) && Math.abs(data) < 2 ** 63 ? 'bigint' : 'fraction'
-  if (data instanceof ExactNumber) return 'decimal'
+  if (data instanceof JsonNumber) return 'decimal'
   if (typeof data === 'boolean') return 'boolean'
   if (typeof data === 'string') return 'text'
   if (typeof data === 'bigint') return BigInt.asIntN(64, data) === data ? 'bigint' : 'decimal'

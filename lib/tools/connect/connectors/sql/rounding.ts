@@ -1,5 +1,5 @@
 /** Detects values that a column accepts but cannot store exactly. Databases round such values without an error. */
-import { fitsDouble, significand } from '../../json.ts'
+import { fitsDouble, significand } from '../../../../values/decimal.ts'
 import type { DatabaseKind } from './address.ts'
 
 /** Returns a test for whether a column rounds a parameter, or undefined if its type never rounds. */

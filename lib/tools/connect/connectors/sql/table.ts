@@ -1,11 +1,11 @@
 /**
  * A target table of the SQL sink: tracks its columns and builds multi-row statements. Identifiers are always quoted.
  */
-import { significand } from '../../json.ts'
+import { significand } from '../../../../values/decimal.ts'
 import { ConfigError, type Part, type Schema } from '../../types.ts'
 import { isUnavailable } from '../postgres/placeholder.ts'
 import type { Cells } from './changes.ts'
-import { type ColumnType, columnType, sqlType } from './columns.ts'
+import { columnType, type ColumnType, sqlType } from './columns.ts'
 import { type Database, lockTimeoutSeconds, type SqlValue, type Statement } from './database.ts'
 import { type Column, type Dialect, dialects } from './dialects.ts'
 import { roundingTest } from './rounding.ts'

@@ -1,5 +1,5 @@
 /** Decides the unit of a number that is written to a date or time column, if its record does not state the unit. */
-import { dayMs } from '../../schema-json.ts'
+import { dayMs } from '../../../../values/times.ts'
 import { ConfigError } from '../../types.ts'
 import type { TimeKind, UnitOf } from './times.ts'
 

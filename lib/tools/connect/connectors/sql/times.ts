@@ -1,6 +1,7 @@
 /** Converts dates and times of any schema or format to SQL text. All values are in UTC, like the connection. */
-import { ExactNumber } from '../../json.ts'
-import { dayMs, logicalTypes } from '../../schema-json.ts'
+import { JsonNumber } from '../../../../values/json.ts'
+import { dayMs } from '../../../../values/times.ts'
+import { logicalTypes } from '../../schema-json.ts'
 import type { Data, Schema } from '../../types.ts'
 import { dateText, daysOf, microsOf, timestampText, timeText } from '../postgres/times.ts'
 
@@ -48,7 +49,7 @@ export function textOfTime(
   if (day !== undefined) return `${day} ${time}`
   // A key that is a single number may have been read as text.
   const isCount = typeof data === 'string' && timeKind(schema) !== undefined && /^-?\d+$/.test(data)
-  const value = isCount ? BigInt(data) : data instanceof ExactNumber ? Number(data.text) : data
+  const value = isCount ? BigInt(data) : data instanceof JsonNumber ? Number(data.text) : data
   const micros = typeof value === 'string' ? microsOfText(value, kind) : microsOfNumber(value, schema, kind, unitOf)
   if (micros === undefined || typeof micros === 'string') return micros
   if (kind === 'timestamp') return timestampText(micros)

@@ -1,8 +1,8 @@
 /**
  * Converts record data to statement parameters. The column's type determines the conversion, not the record's format.
  */
-import { formatJson, parseJson } from '../../json.ts'
-import { toJson } from '../../schema-json.ts'
+import { formatJson, parseJson } from '../../../../values/json.ts'
+import { plainText, toJson } from '../../schema-json.ts'
 import type { Data, Part, Schema } from '../../types.ts'
 import type { DatabaseKind } from './address.ts'
 import type { SqlValue } from './database.ts'
@@ -104,7 +104,7 @@ function bitsConverter(kind: DatabaseKind, type: string): Convert {
 /** Converts a value for a numeric column without losing precision. Times become their underlying numbers. */
 function numberOf({ data, schema }: Part): SqlValue {
   if (data instanceof Date) return String(data.getTime())
-  return timeKind(schema) === undefined ? plain({ data, schema }) : formatJson(data)
+  return timeKind(schema) === undefined ? plain({ data, schema }) : plainText(data)
 }
 
 /** Passes simple values through, and formats other values as readable text. */

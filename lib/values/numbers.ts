@@ -1,5 +1,5 @@
 /** Exact arithmetic for decimals and 64-bit integers. Other numbers are doubles, as in JSON. */
-import { type Decimal, parseDecimal, rescale } from '../schema/decimal.ts'
+import { type Decimal, parseDecimal, rescale, scaledText } from './decimal.ts'
 
 /** The number of significant digits that every double preserves. */
 const doubleDigits = 15
@@ -25,15 +25,12 @@ export class ExactNumber implements Decimal {
   }
 
   toString(): string {
-    const { unscaled, scale } = this
-    if (this.#text !== undefined || scale === 0) return this.#text ?? String(unscaled)
-    const digits = String(unscaled < 0n ? -unscaled : unscaled).padStart(scale + 1, '0')
-    return `${unscaled < 0n ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`
+    return this.#text ?? scaledText(this.unscaled, this.scale)
   }
 
   /** Returns the text without trailing zeros, which is the same for equal numbers. */
   shortest(): string {
-    const text = new ExactNumber(this).toString()
+    const text = scaledText(this.unscaled, this.scale)
     return this.scale === 0 ? text : text.replace(/\.?0+$/, '')
   }
 
@@ -42,8 +39,9 @@ export class ExactNumber implements Decimal {
    * more digits than a double preserves.
    */
   toJSON(): string | number {
+    if (this.#text !== undefined) return this.#text
     const isShort = this.shortest().replace(/^[-0.]+|\./g, '').length <= doubleDigits
-    return this.#text === undefined && isShort ? Number(this.toString()) : this.toString()
+    return isShort ? Number(this.toString()) : this.toString()
   }
 }
 
@@ -63,8 +61,10 @@ export function doubleOf(value: Numeric): number {
 
 /** Returns the unscaled values of two numbers at a common scale. A double counts as the decimal that it prints as. */
 function aligned(left: Numeric, right: Numeric): readonly [bigint, bigint, scale: number] | undefined {
-  const [a, b] = [left, right].map((value) => (typeof value === 'number' ? parseDecimal(String(value)) : value))
+  const a = typeof left === 'number' ? parseDecimal(String(left)) : left
+  const b = typeof right === 'number' ? parseDecimal(String(right)) : right
   if (a === undefined || b === undefined) return undefined
+  if (a.scale === b.scale && a.scale >= 0) return [a.unscaled, b.unscaled, a.scale]
   const scale = Math.max(a.scale, b.scale, 0)
   return [rescale(a, scale) as bigint, rescale(b, scale) as bigint, scale]
 }
@@ -72,7 +72,8 @@ function aligned(left: Numeric, right: Numeric): readonly [bigint, bigint, scale
 /** Compares two numbers. As in PostgreSQL, NaN equals itself and is greater than all other numbers. */
 export function compareNumbers(left: Numeric, right: Numeric): number {
   const exact = typeof left === 'number' && typeof right === 'number' ? undefined : aligned(left, right)
-  const [a, b] = exact ?? [doubleOf(left), doubleOf(right)]
+  const a = exact?.[0] ?? doubleOf(left)
+  const b = exact?.[1] ?? doubleOf(right)
   return a < b ? -1 : a > b ? 1 : Number(Number.isNaN(a)) - Number(Number.isNaN(b))
 }
 

@@ -1,4 +1,4 @@
-/** Converts floats, bytes and text without changing their value. Avro and Protobuf share these rules. */
+/** Converts floats, bytes and text without changing their value. */
 import { parseDecimal, rescale } from './decimal.ts'
 
 /** Returns the shortest decimal that identifies a float, so that 0.1 is not shown as 0.10000000149011612. */
@@ -25,6 +25,11 @@ export function holdsDigits(kind: 'float' | 'double', text: string): boolean {
     const decimal = parseDecimal(printed)
     return decimal !== undefined && rescale(decimal, given.scale) === given.unscaled
   })
+}
+
+/** Whether a value is the text by which JSON represents NaN or an infinity. */
+export function isSpecialFloat(value: unknown): value is 'NaN' | 'Infinity' | '-Infinity' {
+  return value === 'NaN' || value === 'Infinity' || value === '-Infinity'
 }
 
 /** Decodes base64 in either alphabet, with or without padding. Returns undefined if any bits would be dropped. */

@@ -1,20 +1,30 @@
 /**
- * A JSON model that keeps the text of numbers and the order of keys, both of which `JSON.parse` can change. The
- * lossless-json package is not used, because it also reorders numeric keys, and rejects the comments that Avro allows.
+ * The JSON model of schemas and their encoders. It keeps the text of all numbers and the order of keys, both of which
+ * `JSON.parse` can change. The lossless-json package is not used, because it also reorders numeric keys, and rejects
+ * the comments that Avro allows.
  */
-import { maxNesting } from './limits.ts'
+import { exactNumbers, isJsonNumber, jsonFormOf, JsonNumber } from './json.ts'
 
-/** A number with its exact text. */
-export class JsonNumber {
+/** The maximum nesting of JSON arrays and objects, of Protobuf declarations, and of decoded values. */
+export const maxNesting = 200
+
+/** The text of a Buffer or a Date, with its origin, by which an Avro union selects its branch. */
+export class TypedText {
+  readonly kind: 'bytes' | 'time'
   readonly text: string
 
-  constructor(text: string) {
+  constructor(kind: TypedText['kind'], text: string) {
+    this.kind = kind
     this.text = text
+  }
+
+  toJSON(): string {
+    return this.text
   }
 }
 
 export type JsonObject = ReadonlyMap<string, Json>
-export type Json = null | boolean | string | JsonNumber | readonly Json[] | JsonObject
+export type Json = null | boolean | string | JsonNumber | TypedText | readonly Json[] | JsonObject
 
 /** Whether a value is a JSON object. */
 export function isObject(value: Json | undefined): value is JsonObject {
@@ -178,28 +188,28 @@ export function quoteJson(value: Json): string {
   return text.length > 60 ? `${text.slice(0, 59)}…` : text
 }
 
-/** Converts a JavaScript value. As in `JSON.stringify`, undefined members are omitted. Throws TypeError. */
-export function jsonOfValue(value: unknown, depth = 0): Json {
+/** Converts a JavaScript value. It calls `toJSON` and omits undefined members, as JSON does. Throws TypeError. */
+export function jsonOfValue(given: unknown, depth = 0): Json {
+  if (isJsonNumber(given)) return new JsonNumber(given.text)
+  if (given instanceof Date) return new TypedText('time', given.toISOString())
+  if (given instanceof Uint8Array) return new TypedText('bytes', Buffer.from(given).toString('base64'))
+  const value = typeof given === 'object' ? jsonFormOf(given) : given
   if (depth > maxNesting) throw new TypeError(`The value is nested more than ${maxNesting} levels deep.`)
   if (value === null || value === undefined) return null
-  if (typeof value === 'string' || typeof value === 'boolean' || value instanceof JsonNumber) return value
+  if (typeof value === 'string' || typeof value === 'boolean') return value
+  if (Object.is(value, -0)) return new JsonNumber('-0')
   if (typeof value === 'bigint') return new JsonNumber(String(value))
   if (typeof value === 'number') return Number.isFinite(value) ? new JsonNumber(String(value)) : String(value)
   if (typeof value !== 'object') throw new TypeError(`A ${typeof value} cannot be encoded.`)
-  if (value instanceof Date) return value.toISOString()
-  if (value instanceof Uint8Array) return Buffer.from(value).toString('base64')
   if (Array.isArray(value)) return value.map((item) => jsonOfValue(item, depth + 1))
   const entries: [unknown, unknown][] = value instanceof Map ? [...value] : Object.entries(value)
   const defined = entries.filter(([, member]) => member !== undefined)
   return new Map(defined.map(([key, member]) => [String(key), jsonOfValue(member, depth + 1)]))
 }
 
-/** Converts JSON to a JavaScript value. An integer that a number cannot hold exactly becomes a bigint. */
+/** Converts JSON to a JavaScript value. Numbers follow the rule `exactNumbers`. */
 export function valueOfJson(value: Json): unknown {
-  if (value instanceof JsonNumber) {
-    const number = Number(value.text)
-    return Number.isSafeInteger(number) || !/^-?\d{1,100}$/.test(value.text) ? number : BigInt(value.text)
-  }
+  if (value instanceof JsonNumber) return exactNumbers(value.text) ?? Number(value.text)
   if (isArray(value)) return value.map(valueOfJson)
   return isObject(value) ? Object.fromEntries(Array.from(value, ([key, member]) => [key, valueOfJson(member)])) : value
 }
