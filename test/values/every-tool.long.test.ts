@@ -56,7 +56,9 @@ const schemas = {
     message Row { ${fields((name, column, index) => `${column[2]} ${name} = ${index + 1};`).join(' ')} }`,
   JSON: JSON.stringify({
     type: 'object',
-    properties: Object.fromEntries(fields((name, column) => [name, { type: column[3] }])),
+    properties: Object.fromEntries(
+      fields((name, column) => [name, { type: column[3], ...(name === 'data' && { contentEncoding: 'base64' }) }]),
+    ),
   }),
 }
 const ids = [0, 1, 2, 3]
@@ -184,7 +186,11 @@ function readersOf({ bench, worker, url, port, codecs, database }, topics) {
         ({ topic, format }) =>
           `select ${names.map((name) => `${format === 'envelope' ? 'payload.' : ''}${name}${name === 'placed' ? '::timestamp' : ''}::text as ${name}`).join()} from ${topic}`,
       )
-      const { stdout, stderr } = await bench.samsa('sql', '--duckdb', parts.join(' union all '))
+      const { stdout, stderr } = await bench.samsa(
+        'sql',
+        '--duckdb',
+        `${parts.map((part, index) => part.replace('select', `select ${index} as part,`)).join(' union all ')} order by part, id`,
+      )
       return Object.assign(parsedLines(stdout), { warnings: stderr })
     },
     async program() {

@@ -53,7 +53,7 @@ t.test('a deleted table is not created again, and its successor stops the query'
   await bench.printed(child, /Topic "people" was deleted/)
   await bench.topics(1, 'people')
   t.equal((await child.ended).code, 1)
-  t.match(child.stderr(), /Table "people" was deleted and created again/)
+  t.match(child.stderr(), /table "people" was deleted and created again/)
   await send('people', { id: 1 }, { id: 2 }, { id: 3 })
   const accepted = await run('heads.sql', '--accept-inputs')
   await expectTable(t, 'heads', { n: 3 })

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { type Acl, type AclOperation, type AclResourceType, clusterName } from '../../../common/acls.ts'
 import { usageFailure } from '../../common/failure.ts'
-import { outputTopics, planOf } from '../../streams/plan.ts'
+import { outputTopics, planOf, sourceTopics } from '../../streams/plan.ts'
 import type { ConnectorFile } from '../../connect/config.ts'
 import { readConnectorFile } from '../connect/config-files.ts'
 import { mulberry32 } from '../../../common/mulberry32.ts'
@@ -12,6 +12,7 @@ import { routedTopics } from './routed-topics.ts'
 import { say } from '../shared/output.ts'
 import { loadPrograms } from '../stream/load-program.ts'
 import { parseHost, principalOf } from './syntax.ts'
+import { upstreamOf } from '../../streams/core/upstream-time.ts'
 
 interface Rule extends Pick<Acl, 'resourceType' | 'patternType' | 'resourceName' | 'operation'> {
   /** `own`: no other application needs the rule. `former`: only earlier releases created this own rule. */
@@ -73,6 +74,17 @@ async function derive([user = '', , , kind, ...rest]: readonly string[]): Promis
   return [...unique.values()].map((rule) => ({ ...rule, principal: principalOf(user), host }))
 }
 
+/** A program follows the offsets of its upstream programs, and the end offsets of their inputs. */
+function upstreamRules({ steps }: Graph): readonly Rule[] {
+  return steps
+    .flatMap((step) => upstreamOf({ step })?.graph ?? [])
+    .flatMap((graph) => [
+      ...rules('group', graph.name, 'describe'),
+      ...[...sourceTopics(graph.steps), ...internalTopics(graph)].flatMap((topic) => rules('topic', topic, 'describe')),
+      ...upstreamRules(graph),
+    ])
+}
+
 const requiredRules = {
   async stream(name: string, on: readonly string[]): Promise<readonly Rule[]> {
     if (!existsSync(name)) {
@@ -95,6 +107,8 @@ const requiredRules = {
         ...scoped('own', streamRules(graph.name), internal),
         ...scoped('former', prefixRules(graph.name)),
         ...inputs.flatMap((topic) => rules('topic', topic, 'read', 'describeConfigs')),
+        // The statements of a SQL file already have access to each other's groups and topics.
+        ...(/\.sql$/i.test(name) ? [] : upstreamRules(graph)),
         ...outputTopics(plan).flatMap((topic) => [...writes(topic), ...rules('topic', topic, 'describeConfigs')]),
       ]
     })

@@ -164,6 +164,7 @@ class SchemaBuilder {
       return { type: 'map', keys: { type: 'string' }, values: this.json(additionalProperties, document) }
     if (type === 'array' && !Array.isArray(items)) return { type, items: this.json(items, document) }
     if (schema['connect.type'] === 'bytes') return { ...own, type: 'bytes' }
+    if (type === 'string' && schema['contentEncoding'] === 'base64') return { type, encoding: 'base64', ...own }
     if (type === 'string' || type === 'boolean') return { type, ...own }
     return type === 'integer' ? { type: 'int64', ...own } : type === 'number' ? { type: 'double', ...own } : jsonText
   }
