@@ -97,8 +97,9 @@ function protobufRound(random: Seeded) {
             ]),
       ])
       const change = random.pick(['keep', 'keep', 'rename', 'remove', 'add'])
-      if (change !== 'add') written.push(`${writer} f${number} = ${number};`)
-      if (change !== 'remove') read.unshift(`${reader} ${change === 'rename' ? 'g' : 'f'}${number} = ${number};`)
+      if (change !== 'add') written.push(`${writer as string} f${number} = ${number};`)
+      if (change !== 'remove')
+        read.unshift(`${reader as string} ${change === 'rename' ? 'g' : 'f'}${number} = ${number};`)
       own[`f${number}`] = content
     }
     for (const [index, fields] of [written, read].entries())

@@ -4,7 +4,7 @@ import type { ConsumedRecord } from '../../../client/consumer/fetched-batches.ts
 import type { SchemaType } from '../../../schema/types.ts'
 import type { DroppedTypes } from '../../../values/types.ts'
 import { ConfigError, type Part } from '../types.ts'
-import { RegistrySession, type RegistrySettings } from './session.ts'
+import type { RegistrySession, RegistrySettings } from './session.ts'
 
 /** The schema types by the class names of their converters. */
 export const registryConverters: ReadonlyMap<string, SchemaType> = new Map([
