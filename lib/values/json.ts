@@ -1,6 +1,6 @@
 /**
- * Parses and formats the JSON of records. All tools use this parser, and differ only in the rule by which they represent
- * a number that a double may not hold.
+ * Parses and formats the JSON of records. All tools use this parser, and differ only in the rule by which they
+ * represent a number that a double may not hold.
  */
 import { fitsDouble } from './decimal.ts'
 

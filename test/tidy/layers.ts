@@ -1,6 +1,6 @@
 /**
- * The project's structural rules as data: allowed imports between folders, where each package may be used, and which
- * folders are pure. docs/internals/architecture.md explains the reasons.
+ * The project's structural rules as data: allowed imports between folders, and which folders are pure.
+ * docs/internals/architecture.md explains the reasons.
  */
 
 /** Files for tools that start a node in their own process. Otherwise, tools access a node only through the client. */
@@ -392,73 +392,6 @@ export const pureExceptions: Readonly<Record<string, { readonly modules: readonl
     modules: ['node:module'],
     why: 'an optional package can only be tried synchronously through createRequire',
   },
-}
-
-/** For each package, the only folders outside test/ that may import it. */
-export const packageHomes: Readonly<Record<string, readonly string[]>> = {
-  '@aws-sdk/client-s3': ['lib/tools/backup/stores'],
-  '@smithy/core': ['lib/tools/backup/stores'],
-  '@smithy/node-http-handler': ['lib/tools/backup/stores'],
-  'http-proxy-agent': ['lib/client/http', 'lib/tools/backup/stores'],
-  'https-proxy-agent': ['lib/client/http', 'lib/tools/backup/stores'],
-  'proxy-from-env': ['lib/client/http', 'lib/tools/backup/stores'],
-  '@duckdb/node-api': ['lib/tools/cli/sql'],
-  'cross-spawn': ['lib/platform'],
-  level: ['storage'],
-  'memory-level': ['storage'],
-  protobufjs: ['lib/node/rpc'],
-  commander: ['lib/tools/cli'],
-  '@commander-js/extra-typings': ['lib/tools/cli'],
-  fflate: ['lib/tools/cli/debug', 'bin/build'],
-  pino: ['lib/node/start'],
-  'pino-pretty': ['lib/node/start'],
-  yaml: ['lib/config', 'lib/tools/topics-file'],
-  snappy: ['lib/protocol/records'],
-  'lz4-napi': ['lib/protocol/records'],
-  '@bokuweb/zstd-wasm': ['lib/protocol/records'],
-  'jks-js': ['lib/tools/common'],
-  'node-forge': ['lib/tools/common'],
-  jose: ['lib/node/server/security/sasl'],
-  re2js: ['lib/node/broker/groups'],
-  '@node-rs/crc32': ['lib/common'],
-  hono: ['lib/web/http', 'lib/tools/connect'],
-  '@hono/node-server': ['lib/web/http'],
-  '@bufbuild/protobuf': ['lib/schema/protobuf', 'lib/tools/connect/registry'],
-  '@cfworker/json-schema': ['lib/schema/json-schema'],
-  valibot: ['lib/web/http', 'lib/node/registry', 'lib/tools/connect'],
-  preact: ['lib/web/page'],
-  uplot: ['lib/web/page'],
-  diff: ['lib/web/page'],
-  '@peculiar/x509': ['lib/tools/local-cluster'],
-  'reflect-metadata': ['lib/tools/local-cluster'],
-}
-
-/** Node.js modules that use the network or start processes or threads, and the source folders that may import them. */
-export const outsideModules: Readonly<Record<string, readonly string[]>> = {
-  'node:net': [
-    'lib/io',
-    'lib/platform',
-    'lib/node/server',
-    'lib/node/tls',
-    'lib/client',
-    'lib/web/http',
-    'lib/node/rpc',
-    'lib/node/start',
-    'lib/tools/local-chaos',
-    'lib/tools/local-cluster',
-    'lib/tools/testing',
-  ],
-  'node:child_process': [
-    'lib/platform',
-    'lib/tools/cli',
-    'lib/tools/local-chaos',
-    'lib/tools/local-cluster',
-    'lib/tools/testing',
-  ],
-  'node:dgram': ['lib/tools/local-cluster'],
-  'node:worker_threads': ['lib/platform', 'lib/tools/local-cluster'],
-  'node:https': ['lib/client/http', 'lib/tools/backup/stores'],
-  'node:http': ['lib/client/http', 'lib/web/http', 'lib/tools/backup/stores'],
 }
 
 /** The modules that users of the package import. */

@@ -8,8 +8,6 @@ import {
   longestFunction,
   mayImport,
   mayImportTypes,
-  outsideModules,
-  packageHomes,
   publicEntryPoint,
   pureExceptions,
   pureFolders,
@@ -19,6 +17,7 @@ import {
   storageLayers,
   widestComment,
 } from './layers.ts'
+import { outsideModules, packageHomes } from './package-homes.ts'
 import { type Import, lineOf, type SourceFile, walk } from './source-tree.ts'
 
 /** A rule over all sources. */
@@ -258,7 +257,7 @@ export function packages(dependencies: ReadonlySet<string>): Rule {
           .slice(0, one.specifier.startsWith('@') ? 2 : 1)
           .join('/')
         const homes = packageHomes[name]
-        if (homes === undefined) return [`${where}: package ${name} is not listed in test/tidy/layers.ts`]
+        if (homes === undefined) return [`${where}: package ${name} is not listed in test/tidy/package-homes.ts`]
         if (!within(file.path, homes)) return [`${where}: package ${name} may be imported only in ${homes.join(', ')}`]
         return one.typeOnly || dependencies.has(name)
           ? []

@@ -7,6 +7,7 @@ import { parseQuery } from '../../lib/sql/parser.ts'
 import { formatTypes, parseTypes } from '../../lib/values/types.ts'
 import { FetchedRecord } from '../../lib/sql/fetched-record.ts'
 import { jsonText } from '../../lib/values/value.ts'
+import { assertMatch, assertThrows } from '../support/assertions.ts'
 
 const types = {
   value: {
@@ -55,11 +56,11 @@ t.test('declared decimals and times have their meaning', async (t) => {
     "parse_timestamp('2026-07-01 12 -0400', 'yyyy-MM-dd HH Z', 'Europe/Copenhagen')": '2026-07-01T16:00:00.000Z',
   }))
     t.strictSame(query(`select ${expression} as x from t`, [row, true]), [expected], expression)
-  t.match(query("select parse_timestamp('30.02.2026', 'dd.MM.yyyy') as x from t", [row, true]), [
+  assertMatch(t, query("select parse_timestamp('30.02.2026', 'dd.MM.yyyy') as x from t", [row, true]), [
     null,
     /1 invalid argument/,
   ])
-  t.throws(() => query("select format_timestamp(_time, 'YYYY') from t"), /unsupported letter "Y"/)
+  assertThrows(t, () => query("select format_timestamp(_time, 'YYYY') from t"), { message: /unsupported letter "Y"/ })
 })
 
 t.test('a query that treats a time as a number has the same result with and without its type', async (t) => {
@@ -91,8 +92,8 @@ t.test('a query that treats a time as a number has the same result with and with
 t.test('records with and without types share their groups, and doubtful results come with a warning', async (t) => {
   t.equal(query('select count(*) as x from t group by amount, placed, due', [row, true], [row, false])[0], 2)
   t.equal(query('select max(amount) as x from t', [row, false], ['{"amount":"1199.26"}', true])[0], '1199.26')
-  t.match(query('select amount < paid as x from t', [row, false]), [false, /compared numbers or times as text/])
-  t.match(query('select 1 as x from t group by amount', [row, true], ['{"amount":"999.3"}', true]), [
+  assertMatch(t, query('select amount < paid as x from t', [row, false]), [false, /compared numbers or times as text/])
+  assertMatch(t, query('select 1 as x from t group by amount', [row, true], ['{"amount":"999.3"}', true]), [
     1,
     1,
     /different scales/,

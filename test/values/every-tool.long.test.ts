@@ -1,4 +1,6 @@
-/** Sends extreme values from every writer to every reader, in two time zones. PostgreSQL judges each value that arrives. */
+/**
+ * Sends extreme values from every writer to every reader, in two time zones. PostgreSQL judges each value that arrives.
+ */
 import { join } from 'node:path'
 import t from 'tap'
 import { json } from '../../lib/client/api/codecs.ts'

@@ -7,6 +7,7 @@ import { schemaCodec } from '../../lib/client/api/schema-codec.ts'
 import { program } from '../../lib/tools/streams/index.ts'
 import { ask } from '../tools/connect/workers.ts'
 import { openWorkbench, settled } from '../tools/sql/workbench.ts'
+import { assertMatch } from '../support/assertions.ts'
 
 const bench = await openWorkbench()
 t.teardown(() => bench.close())
@@ -75,7 +76,11 @@ t.test('readers name the Protobuf message, and writers keep it or warn', async (
     'PROTOBUF',
   )
   await bench.write('sum.json', '{"sum":0.123456789}')
-  t.match((await bench.samsa('produce', 'events', 'sum.json', '--message', 'Withdrawal')).stderr, /"sum" was rounded/)
+  assertMatch(
+    t,
+    (await bench.samsa('produce', 'events', 'sum.json', '--message', 'Withdrawal')).stderr,
+    /"sum" was rounded/,
+  )
   const [{ value }] = await bench.records('events')
   t.equal(codec.messageOf(codec.decode(value)), 'Withdrawal')
   t.strictSame(codec.encode(codec.decode(value)), value)
@@ -84,12 +89,13 @@ t.test('readers name the Protobuf message, and writers keep it or warn', async (
     ['sql', 'select _message from events'],
     ['sql', '--duckdb', 'select _message from events'],
   ])
-    t.match((await bench.samsa(...args)).stdout, /message":"Withdrawal"/)
+    assertMatch(t, (await bench.samsa(...args)).stdout, /message":"Withdrawal"/)
   const [guess, warnings] = [/encoded as "Deposit", but also fits "Withdrawal"/, t.capture(process, 'emitWarning')]
   codec.encode({ sum: 1 })
-  t.match(warnings.args(), [[guess]])
-  t.match((await bench.samsa('produce', 'guessed', 'sum.json', '--subject', 'events-value')).stderr, guess)
-  t.match(
+  assertMatch(t, warnings.args(), [[guess]])
+  assertMatch(t, (await bench.samsa('produce', 'guessed', 'sum.json', '--subject', 'events-value')).stderr, guess)
+  assertMatch(
+    t,
     (await ask(url, 'POST', '/api/topics/guessed/records', { value: '{}', subject: 'events-value' })).json.warnings,
     [guess],
   )
@@ -133,7 +139,7 @@ t.test("a field's type converts a CSV cell, and an invalid row sends nothing", a
     await bench.write('people.csv', `zip,age,member,born\n${rows}`)
     return bench.attempt('produce', 'people', 'people.csv', '--input', 'csv', '--encode')
   }
-  t.match(await produce('1,1,1,\n1,x,1,'), { code: 2, stderr: /line 3 does not match/ })
+  assertMatch(t, await produce('1,1,1,\n1,x,1,'), { code: 2, stderr: /line 3 does not match/ })
   await produce('10115,07,yes,1990-01-31\n,8,0,')
   t.strictSame(
     (await bench.records('people')).map(({ value }) => codec.decode(value)),
@@ -142,5 +148,5 @@ t.test("a field's type converts a CSV cell, and an invalid row sends nothing", a
       { zip: '', age: 8, member: false, born: null },
     ],
   )
-  t.match(await produce('1,1,1,46024'), { code: 0, stderr: /46024 is read as days since 1970/ })
+  assertMatch(t, await produce('1,1,1,46024'), { code: 0, stderr: /46024 is read as days since 1970/ })
 })

@@ -13,7 +13,10 @@ export type FieldPair = readonly [read: DescField | undefined, written: DescFiel
 
 const cache = new WeakMap<DescMessage, WeakMap<DescMessage, readonly FieldPair[]>>()
 
-/** Pairs the fields. A written field takes the place of a reader's field that has its name or number, but cannot read it. */
+/**
+ * Pairs the fields. A written field takes the place of a reader's field that has its name or number, but cannot read
+ * it.
+ */
 export function fieldPairs(reader: DescMessage, writer: DescMessage): readonly FieldPair[] {
   const cached = cache.get(writer)?.get(reader)
   if (cached !== undefined) return cached

@@ -5,6 +5,7 @@ import { sql, trial } from '../../../lib/tools/streams/index.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
 import { outputRows } from './output-rows.ts'
 import { openWorkbench, settled } from './workbench.ts'
+import { assertExcludes } from '../../support/assertions.ts'
 
 const file = `
 create stream bid_counts as select auction, hop(10m, 5m) as start, count(*) as n from bids group by auction, start emit final;
@@ -98,6 +99,6 @@ t.test('chains equal DuckDB in a cluster, also if their last statements start fi
     t.strictSame(await settled(() => bench.rows(kindOf(name), name), rows), rows, name)
   for (const child of [alone, all]) {
     t.equal((await bench.stop(child)).code, 0, child.stderr())
-    t.notMatch(child.stderr(), /too late|missed/)
+    assertExcludes(t, child.stderr(), /too late|missed/)
   }
 })

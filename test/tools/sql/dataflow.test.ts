@@ -7,6 +7,7 @@ import { QueryRun } from '../../../lib/tools/sql/query-run.ts'
 import { parseQuery } from '../../../lib/sql/parser.ts'
 import { FollowRun } from '../../../lib/tools/sql/continuous/follow-run.ts'
 import { jsonText } from '../../../lib/values/value.ts'
+import { assertThrows } from '../../support/assertions.ts'
 
 t.test('aggregates follow a table while it grows and shrinks to nothing', async (t) => {
   const random = seeded(chooseSeed())
@@ -70,7 +71,7 @@ t.test('rejects what it cannot keep correct for a changing table', async (t) => 
     'select unnest(x) from table a',
     "select x from table a since '2026-01-01'",
   ])
-    t.throws(() => sql(`create table out as ${select}`), /cannot keep .* correct/, select)
+    assertThrows(t, () => sql(`create table out as ${select}`), { message: /cannot keep .* correct/ }, select)
 })
 
 t.test('warns once if an aggregate counts changes, even through another stream', async (t) => {
@@ -153,5 +154,7 @@ t.test('the results of an upstream program are never late', async (t) => {
     run.advance('1h')
     t.strictSame([run.read('out').length === 30, run.late === 0], [isComplete, isComplete])
   }
-  t.throws(() => program('third').stream('other', json(), { upstream: first }), /does not write to "other"/)
+  assertThrows(t, () => program('third').stream('other', json(), { upstream: first }), {
+    message: /does not write to "other"/,
+  })
 })

@@ -3,6 +3,7 @@ import t from 'tap'
 import { Consumer } from '../../../lib/client/api/consumer.ts'
 import { schemaCodec } from '../../../lib/client/api/schema-codec.ts'
 import { openWorkbench, settled } from './workbench.ts'
+import { assertMatch } from '../../support/assertions.ts'
 
 const bench = await openWorkbench()
 t.teardown(() => bench.close())
@@ -53,13 +54,13 @@ t.test('a deleted table is not created again, and its successor stops the query'
   await bench.printed(child, /Topic "people" was deleted/)
   await bench.topics(1, 'people')
   t.equal((await child.ended).code, 1)
-  t.match(child.stderr(), /table "people" was deleted and created again/)
+  assertMatch(t, child.stderr(), /table "people" was deleted and created again/)
   await send('people', { id: 1 }, { id: 2 }, { id: 3 })
   const accepted = await run('heads.sql', '--accept-inputs')
   await expectTable(t, 'heads', { n: 3 })
   await bench.stop(accepted)
   await bench.write('heads.sql', 'create table heads as select count(*) as n from table people where id > 1')
-  t.match(await bench.attempt('stream', 'run', 'heads.sql'), { code: 1, stderr: /must be computed again/ })
+  assertMatch(t, await bench.attempt('stream', 'run', 'heads.sql'), { code: 1, stderr: /must be computed again/ })
 })
 
 t.test('a query continues in the cluster to which its topics and offsets have been copied', async (t) => {
@@ -95,7 +96,7 @@ t.test("a query does not adopt another application's offsets", async (t) => {
   }
   await consumer.close()
   await bench.write('billing.sql', 'create table billing as select count(*) as n from invoices')
-  t.match(await bench.attempt('stream', 'run', 'billing.sql'), {
+  assertMatch(t, await bench.attempt('stream', 'run', 'billing.sql'), {
     code: 1,
     stderr: /offsets that this program did not commit/,
   })
@@ -111,7 +112,7 @@ t.test('a time far in the future costs only its own record', async (t) => {
   )
   const child = await run('views.sql')
   await expectTable(t, 'views', { n: 2 })
-  t.match(await bench.printed(child, /Warning: 1 record .*/), /too far in the future \(offset 1 of clicks\/0\)/)
+  assertMatch(t, await bench.printed(child, /Warning: 1 record .*/), /too far in the future \(offset 1 of clicks\/0\)/)
   await bench.stop(child)
 })
 

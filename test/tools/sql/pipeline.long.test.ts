@@ -1,6 +1,7 @@
 /**
- * Sends random changes from PostgreSQL through capture, generated statements and the sink, and compares each output with
- * the same query in PostgreSQL. The histories of one round have their own tables, and share the processes and faults.
+ * Sends random changes from PostgreSQL through capture, generated statements and the sink, and compares each output
+ * with the same query in PostgreSQL. The histories of one round have their own tables, and share the processes and
+ * faults.
  */
 import { join } from 'node:path'
 import t from 'tap'
@@ -33,7 +34,9 @@ function randomChange(random: Seeded, table: string): string {
   return random.pick([insert, insert, insert, insert, update, update, move, `delete from ${table} where ${rows}`])
 }
 
-/** Returns one to three chained statements. Each call of `select` draws new filters and functions for the same columns. */
+/**
+ * Returns one to three chained statements. Each call of `select` draws new filters and functions for the same columns.
+ */
 function randomChain(random: Seeded, table: string) {
   let [from, labels] = [table, ['shop', 'due']]
   return Array.from({ length: 1 + random.below(3) }, (_, index) => {

@@ -1,7 +1,7 @@
 /**
- * The minimum or maximum of values that can be removed again. A state store cannot scan keys in order, so the values are
- * kept in a hash trie whose inner nodes hold the best value below each child. A change reads one small entry per level,
- * and five levels hold millions of values. This is a stored format.
+ * The minimum or maximum of values that can be removed again. A state store cannot scan keys in order, so the values
+ * are kept in a hash trie whose inner nodes hold the best value below each child. A change reads one small entry per
+ * level, and five levels hold millions of values. This is a stored format.
  */
 import type { StepStore } from '../../streams/core/graph.ts'
 import type { Value } from '../../../values/value.ts'

@@ -16,7 +16,9 @@ type Sum = readonly [total: Numeric, size: number, kinds: Readonly<Record<string
 
 const emptySum: Sum = [0, 0, {}]
 
-/** Doubles are added as the decimals that they print as. Otherwise, each removal would leave a rounding error behind. */
+/**
+ * Doubles are added as the decimals that they print as. Otherwise, each removal would leave a rounding error behind.
+ */
 function changeSum(state: Sum | null, value: Numeric, delta: number): Sum | null {
   const [total, size, kinds] = state ?? emptySum
   if (size + delta === 0) return null

@@ -1,6 +1,6 @@
 /**
- * Detects event times that a topic would reject as timestamps. The broker would reject them only at the commit, after they
- * have advanced stream time and made the following records late.
+ * Detects event times that a topic would reject as timestamps. The broker would reject them only at the commit, after
+ * they have advanced stream time and made the following records late.
  */
 import type { Plan } from './types.ts'
 import type { Problem } from './warnings.ts'

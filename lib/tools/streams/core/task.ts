@@ -439,7 +439,9 @@ const skippedRecord: Problem = { summary: 'skipped', remedy: 'This was requested
 
 const noHeaders: readonly [] = []
 
-/** A decoded value no longer has the schema that its header names. A dead letter has the bytes, and keeps the header. */
+/**
+ * A decoded value no longer has the schema that its header names. A dead letter has the bytes, and keeps the header.
+ */
 function decodedContext({ hasSchemas }: Input, about: Context): Context {
   return hasSchemas && about.headers.length > 0
     ? { ...about, headers: afterEncoding(about.headers, { value: true }) }

@@ -1,8 +1,8 @@
 /**
- * The time of another program's output. Several tasks write to each partition of that topic, and they can be hours apart
- * in a backlog, so the times of its records prove nothing. Time markers in the topic would be visible to its other
- * consumers, so each task commits its marker with its offsets instead. A reader fetches the markers and then the topic's
- * end offsets, and applies the combined marker when it has processed the records before those offsets.
+ * The time of another program's output. Several tasks write to each partition of that topic, and they can be hours
+ * apart in a backlog, so the times of its records prove nothing. Time markers in the topic would be visible to its
+ * other consumers, so each task commits its marker with its offsets instead. A reader fetches the markers and then the
+ * topic's end offsets, and applies the combined marker when it has processed the records before those offsets.
  */
 import type { Input, Plan, Subtopology } from './types.ts'
 import type { Upstream } from './graph.ts'

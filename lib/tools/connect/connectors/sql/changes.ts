@@ -69,7 +69,9 @@ function keyOf(record: SinkRecord, state: Part, mode: string, names: readonly st
   }
 }
 
-/** Whether named key columns fit `pk.fields`. A single null is stored as the key's text, which a primary key accepts. */
+/**
+ * Whether named key columns fit `pk.fields`. A single null is stored as the key's text, which a primary key accepts.
+ */
 function isUsable(namedKey: Part | undefined, names: readonly string[]): namedKey is Part {
   const columns = namedKey?.data
   if (!isFields(columns)) return false
