@@ -75,7 +75,7 @@ async function playRound(seed: number, server) {
       await bench.topics(1 + random.below(3), `shop.public.${table}`)
     }
     for (const { name } of statements)
-      await bench.admin.createTopic(name, { partitions: 1 + random.below(3), config: { 'cleanup.policy': 'compact' } })
+      await bench.admin.createTopic(name, { partitions: 1 + random.below(3), configs: { 'cleanup.policy': 'compact' } })
     const change = async () => {
       for (const table of tables)
         await database.run(

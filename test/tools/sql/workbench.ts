@@ -77,7 +77,7 @@ export async function openWorkbench() {
       return child
     },
     async topics(partitions: number, ...names: string[]) {
-      for (const name of names) await admin.createTopic(name, { partitions, config: { 'retention.ms': '-1' } })
+      for (const name of names) await admin.createTopic(name, { partitions, configs: { 'retention.ms': '-1' } })
     },
     /** Returns the sorted JSON of a stream's records, or of a table's current rows. */
     async rows(kind: 'stream' | 'table', topic: string) {
