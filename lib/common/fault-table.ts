@@ -84,7 +84,7 @@ const onRealNodes = ['command', 'run', 'app', 'testCluster', 'http'] as const
 const everywhere = [...onRealNodes, 'simulator'] as const
 const directions = { in: 'affect only incoming messages', out: 'affect only outgoing messages' }
 const note =
-  'The cluster works around a slow node or link within seconds. To make it wait as Kafka does, start it with --set samsa.slow.broker.handling.enable=false.'
+  'The cluster works around a slow node or link within seconds. To make it wait as Kafka does, start it with --kafka-timing.'
 
 const cutOrSlow = ({ delayMs, loss }: FaultParameters): LinkFault =>
   (delayMs ?? loss) === undefined ? { kind: 'cut' } : { kind: 'slow', delayMs: delayMs ?? 0, lossRate: loss ?? 0 }

@@ -47,6 +47,7 @@ class Cluster:
         *,
         config: Configs | None = None,
         secure: bool = False,
+        kafka_timing: bool = False,
         timeout: float = 60,
         advertise: str | None = None,
         host: str | None = None,
@@ -59,6 +60,8 @@ class Cluster:
         self._flags += [f"--{name}={value}" for name, value in (("advertise", advertise), ("host", host)) if value]
         if secure:
             self._flags.append("--secure")
+        if kafka_timing:
+            self._flags.append("--kafka-timing")
         self._executable = _find_executable()
         self._cleanup = ExitStack()
         self._directory: str | None = None

@@ -127,7 +127,9 @@ export class BrokerSessions {
   }
 
   #silentAt({ contactMs, heard, isSuspected }: Session): Millis {
-    return contactMs + (heard ? this.#limits.timeoutMs : this.#limits.timeoutMs / (isSuspected ? 4 : 2))
+    const { timeoutMs, graceMs } = this.#limits
+    // A grace period of a whole session asks for Kafka's behaviour, in which no evidence shortens a session.
+    return contactMs + (heard || graceMs >= timeoutMs ? timeoutMs : timeoutMs / (isSuspected ? 4 : 2))
   }
 }
 

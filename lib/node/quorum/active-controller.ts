@@ -187,6 +187,8 @@ export class ActiveController {
     const until = request.kind === 'brokerHeartbeat' ? 'committed' : 'replayed'
     if (!(await this.#committed(outcome.endOffset, epoch, until))) return records.length > 0 ? unknown : notActive
     this.#logBrokers(records)
+    if (request.kind === 'replaceSlowLeader' && records.length > 0)
+      this.#deps.logger.info({ brokerId: request.brokerId }, 'moved leaderships away from a slow broker')
     if (request.kind === 'balanceLeaders' && records.length === maxElections && this.#state !== undefined)
       this.#scheduleBalancing(balancingPauseMs)
     return outcome

@@ -16,6 +16,7 @@ import { delay } from '../../io/delay.ts'
 import type { ChaosDeps } from './deps.ts'
 import { defaultPace } from './pace.ts'
 import { type FaultKind, faultTable, injectionOf } from '../../common/fault-table.ts'
+import { faultCommand } from './core/fault-script.ts'
 
 /** The part of a run's history that the fault injector writes to. */
 export interface FaultLog {
@@ -83,6 +84,8 @@ export class FaultInjector {
    * Nodes with a backup. Each node is backed up only once, so later rollbacks restore a copy from an earlier process.
    */
   readonly #backedUp = new Set<NodeId>()
+  /** The shell command of each injected node fault, by id. */
+  readonly commands = new Map<number, string>()
   #inForce: FaultInForce[] = []
   #nextId = 1
   #missed = 0
@@ -207,12 +210,13 @@ export class FaultInjector {
   }
 
   async #begin(
-    shape: FaultShape,
+    shape: FaultShape & { readonly holdMs?: Millis },
     beside?: number,
   ): Promise<{ readonly id: number; readonly made: InjectedFault } | undefined> {
     const id = this.#nextId++
     try {
       const injected = await this.#retrying(() => this.#make(shape))
+      if (!isOfApplication(shape.kind)) this.commands.set(id, faultCommand(shape, injected.nodes, shape.holdMs))
       const what = isOfApplication(shape.kind)
         ? `${shape.kind}${injected.as ?? ''}`
         : `${shape.kind === 'kill-all' ? 'kill' : shape.kind} node${injected.nodes.length === 1 ? '' : 's'} ${injected.nodes.join(', ')}${injected.as ?? ''}${describeNumbers(shape)}`

@@ -29,7 +29,7 @@ export const defaultObservationRates: ObservationRates = {
   ],
 }
 
-/** The settings for the mixed workload, whose tenants have their own consumers and need most of the CPU time. */
+/** The settings for the workloads `mixed` and `engine`, which have their own consumers and need more CPU time. */
 export const mixedObservationRates: ObservationRates = {
   ...defaultObservationRates,
   pollMs: 250,

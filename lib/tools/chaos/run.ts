@@ -28,6 +28,10 @@ import { Workload } from './workload.ts'
 import { defaultPace, type RunPace } from './pace.ts'
 import type { FaultKind } from '../../common/fault-table.ts'
 import { playScenario, type Scenario } from './scenario.ts'
+import { faultScript } from './core/fault-script.ts'
+import { AdminJob } from './engine/admin-job.ts'
+import { GroupJob } from './engine/group-job.ts'
+import type { Job, JobContext } from './engine/job.ts'
 
 /** Workload, faults and cluster of a run. */
 export interface RunOptions {
@@ -129,7 +133,15 @@ const producers = 2
 const mixedRateShare = 0.05
 
 function observationOf({ observation, workload }: RunOptions): ObservationRates {
-  return observation ?? (workload === 'mixed' ? mixedObservationRates : defaultObservationRates)
+  return (
+    observation ?? (workload === 'mixed' || workload === 'engine' ? mixedObservationRates : defaultObservationRates)
+  )
+}
+
+function startJobs(workload: WorkloadKind, context: JobContext): readonly Job[] {
+  const has = (part: WorkloadKind): boolean => workload === part || workload === 'engine'
+  const groups = has('groups') ? [new GroupJob('classic', context), new GroupJob('consumer', context)] : []
+  return has('admin') ? [...groups, new AdminJob(context)] : groups
 }
 
 /** A single chaos run. An instance cannot be reused. */
@@ -146,6 +158,7 @@ export class ChaosRun {
   readonly #mixed: MixedWorkload | undefined
   #workload: Workload | undefined
   #chain: Chain | undefined
+  #jobs: readonly Job[] = []
   #phase: Phase = 'starting'
 
   /** `signal` ends the run early; the cluster is healed and the history checked as usual. */
@@ -194,6 +207,11 @@ export class ChaosRun {
     }
   }
 
+  /** Returns a shell script that repeats the scheduled faults. */
+  script({ faults, worst }: Verdict): string {
+    return faultScript(faults, this.#injector.commands, worst?.fault?.id)
+  }
+
   /** Heals all faults and restarts all nodes. */
   async restore(): Promise<void> {
     await this.#injector.restore()
@@ -209,6 +227,8 @@ export class ChaosRun {
       const watching = this.#watcher.run()
       const workload = (this.#workload = await this.#startWorkload())
       if (this.#options.workload === 'transactions') this.#startChain()
+      const parts = { recorder: this.#recorder, clock: this.#deps.client.clock, pace: this.#pace }
+      this.#jobs = startJobs(this.#options.workload, { ...this.#options, ...parts, newClient: () => this.#client() })
       const reading = this.#readers()
       const reads = reading.map((reader) => reader.run())
       const isHealthy = await this.#until(() => this.#isHealthy(0), this.#options.recoveryMs)
@@ -224,6 +244,9 @@ export class ChaosRun {
       const lastEnds = ends.map((end) => end?.[1])
       const isCopied = (await this.#chain?.finish(lastEnds, this.#options.recoveryMs)) ?? true
       const isVerified = (await this.#mixed?.verify()) ?? true
+      // A run that has already failed does not wait for its groups to catch up.
+      const hasFailed = !recovered || this.#recorder.checker.anomalyCount > 0
+      const areJobsFinished = await this.#finishJobs(hasFailed ? [] : lastEnds)
       this.#watcher.stop()
       await watching
       const { missed, crashes } = this.#injector
@@ -232,7 +255,7 @@ export class ChaosRun {
         e: 'ended',
         t: this.#recorder.now(),
         reason,
-        recovered: recovered && isCopied && isVerified,
+        recovered: recovered && isCopied && isVerified && areJobsFinished,
         missedFaults: missed,
         crashes,
         scenarioFailure,
@@ -243,9 +266,16 @@ export class ChaosRun {
       this.#watcher.stop()
       await this.#injector.restore().catch((error: unknown) => this.#recorder.trouble('end', error))
       await this.#chain?.stop()
+      await Promise.all(this.#jobs.map((job) => job.stop()))
       this.#mixed?.close()
       for (const client of this.#clients) client.close()
     }
+  }
+
+  async #finishJobs(ends: readonly (Offset | undefined)[]): Promise<boolean> {
+    const results = await Promise.allSettled(this.#jobs.map((job) => job.finish(ends).finally(() => job.stop())))
+    for (const result of results) if (result.status === 'rejected') this.#recorder.trouble('recovery', result.reason)
+    return results.every(({ status }) => status === 'fulfilled')
   }
 
   /** Resolves with the failure of the scenario, if there is one. */
@@ -309,7 +339,15 @@ export class ChaosRun {
         () => cluster.topic(topic),
         () => true,
       )
-    const options = { topic, partitions, rate, pace: this.#pace, acks: this.#options.acks ?? -1 } as const
+    const provokesRetries = this.#options.workload === 'engine'
+    const options = {
+      topic,
+      partitions,
+      rate,
+      provokesRetries,
+      pace: this.#pace,
+      acks: this.#options.acks ?? -1,
+    } as const
     const workload = new Workload(clusters, options, this.#recorder, this.#deps.client.clock)
     workload.start()
     return workload
@@ -425,7 +463,7 @@ export class ChaosRun {
 
   /** Returns whether all replicas are in sync and every partition has acknowledged records since `sinceMs`. */
   #isHealthy(sinceMs: Millis): boolean {
-    if (this.#mixed?.hasCaughtUp === false) return false
+    if (this.#mixed?.hasCaughtUp === false || this.#jobs.some((job) => !job.hasStarted)) return false
     return this.#watcher.isHealthy(this.#options.replicas) && this.#workload?.wroteEverywhereSince(sinceMs) === true
   }
 
@@ -434,6 +472,8 @@ export class ChaosRun {
       return new UnhealthyClusterError('some replicas are still out of sync', this.#watcher.partitions())
     if (this.#mixed?.hasCaughtUp === false)
       return new UnhealthyClusterError('the replicas have not caught up with the mixed workload', [])
+    if (this.#jobs.some((job) => !job.hasStarted))
+      return new UnhealthyClusterError('no offset commit or admin call has succeeded', this.#watcher.partitions())
     return new UnhealthyClusterError('some partitions have not acknowledged a record', this.#watcher.partitions())
   }
 

@@ -1,7 +1,10 @@
 /** Runs a user's scenario, and records the faults that it causes. A fault counts only if it is observed. */
 import type { Clock } from '../../common/deps.ts'
 import { messageOf } from '../../common/errors.ts'
-import type { Millis } from '../../common/ids.ts'
+import { describeFault } from '../../common/fault-text.ts'
+import type { Fault } from '../../common/faults.ts'
+import type { ProcessState } from './deps.ts'
+import type { Millis, NodeId } from '../../common/ids.ts'
 import { delay } from '../../io/delay.ts'
 import type { FaultEvent } from './core/events.ts'
 import type { FaultLog } from './fault-injector.ts'
@@ -14,6 +17,18 @@ export interface Scenario {
   /** Runs the program until it ends or `signal` is aborted. Rejects if the program fails. */
   play(signal: AbortSignal): Promise<void>
   observe(): Promise<readonly ObservedFault[]>
+}
+
+/** Describes the state of a node's process, and the faults that the node reports. */
+export function faultsOfNode(
+  id: NodeId,
+  state: ProcessState | undefined,
+  injected: readonly Fault[],
+): readonly ObservedFault[] {
+  const nodes = [id]
+  if (state === 'gone') return [{ kind: 'down', nodes, what: `node ${id} is down` }]
+  const faults = injected.map((fault) => ({ kind: fault.kind, nodes, what: `node ${id}: ${describeFault(fault)}` }))
+  return state === 'paused' ? [...faults, { kind: 'pause', nodes, what: `node ${id} is paused` }] : faults
 }
 
 const pollMs: Millis = 200

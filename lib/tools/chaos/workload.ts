@@ -22,6 +22,8 @@ export interface WorkloadOptions {
   readonly pace: RunPace
   /** With 1, the producers wait only for the leader, and are not idempotent. */
   readonly acks: 1 | -1
+  /** Whether the first producer times out early, so that it retries batches that the leader has already stored. */
+  readonly provokesRetries: boolean
 }
 
 /** Errors that prove that a record was not stored. */
@@ -38,6 +40,8 @@ const certainErrors: ReadonlySet<ErrorName> = new Set([
 
 /** The maximum number of records in flight, per producer and partition. */
 const maxInFlight = 500
+
+const earlyTimeoutMs: Millis = 200
 
 interface Lane {
   readonly producer: number
@@ -65,12 +69,13 @@ export class Workload {
     this.#recorder = recorder
     this.#clock = clock
     this.#lanes = clusters.flatMap((cluster, producer) => {
+      const requestTimeoutMs = options.provokesRetries && producer === 0 ? earlyTimeoutMs : answerTimeoutMs
       const settings = {
         acks: options.acks,
         lingerMs: 5,
         batchBytes: 64 * 1024,
-        requestTimeoutMs: answerTimeoutMs,
-        responseGraceMs: 500,
+        requestTimeoutMs,
+        responseGraceMs: answerTimeoutMs + 500 - requestTimeoutMs,
         deliveryTimeoutMs: 600_000,
       }
       const out = new BatchingProducer(cluster, settings)

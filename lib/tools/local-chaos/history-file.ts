@@ -11,6 +11,11 @@ export function historiesPath(dir: string): string {
   return join(dir, 'chaos')
 }
 
+/** Returns the path of the script that repeats the faults of a history. */
+export function scriptPathOf(history: string): string {
+  return history.replace(/\.jsonl$/, '.sh')
+}
+
 /** The number of histories that are kept. Older ones are deleted. */
 const maxHistories = 20
 
@@ -33,7 +38,7 @@ export class HistoryFile {
     await createDirectory(folder)
     const existing = (await readdir(folder)).filter((name) => /^\d{8}T\d{6}-seed-\d+\.jsonl$/.test(name)).sort()
     for (const name of existing.slice(0, Math.max(0, existing.length - maxHistories + 1)))
-      await rm(join(folder, name), { force: true })
+      for (const file of [name, scriptPathOf(name)]) await rm(join(folder, file), { force: true })
     return new HistoryFile(join(folder, `${now.toISOString().slice(0, 19).replaceAll(/[-:]/g, '')}-seed-${seed}.jsonl`))
   }
 

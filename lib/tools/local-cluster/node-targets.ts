@@ -101,10 +101,15 @@ async function partitionLeader(
   })
 }
 
+/** Asks any broker for the coordinator of a group. */
+export function findCoordinator(cluster: Cluster, groupId: string, timeoutMs: number): Promise<number> {
+  return cluster.retry(timeoutMs, () => new GroupCoordinator(cluster, groupId).nodeId())
+}
+
 /** Returns the coordinator that most brokers name, because the response has no epoch. */
 async function groupCoordinator(state: ClusterState, groupId: string, timeoutMs: number): Promise<number> {
   const { responses, error } = await queryBrokers(state, timeoutMs, (cluster) =>
-    cluster.retry(timeoutMs, () => new GroupCoordinator(cluster, groupId).nodeId()),
+    findCoordinator(cluster, groupId, timeoutMs),
   )
   const votesFor = (id: number): number => responses.filter((response) => response === id).length
   const [id] = [...responses].sort((a, b) => votesFor(b) - votesFor(a))

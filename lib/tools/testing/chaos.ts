@@ -5,7 +5,10 @@ import { enumeration } from '../../common/enumeration.ts'
 import type { Fault } from '../../common/faults.ts'
 import type { NodeId } from '../../common/ids.ts'
 import { nearest } from '../../common/nearest.ts'
-import { systemRandom } from '../../common/system-deps.ts'
+import { systemClock, systemRandom } from '../../common/system-deps.ts'
+import { delay } from '../../io/delay.ts'
+import { queryNodes } from '../local-cluster/node-client.ts'
+import { findCoordinator } from '../local-cluster/node-targets.ts'
 import type { TestNodes } from './nodes.ts'
 import {
   type FaultKind,
@@ -16,17 +19,71 @@ import {
   isFaultKind,
   repairs,
 } from '../../common/fault-table.ts'
-import { parseSides, type FaultOptions, linkEnds, parseFaultOptions } from '../chaos/fault-values.ts'
+import { parseSides, type FaultOptions, linkEnds, parseFaultOptions, parseTimeLimit } from '../chaos/fault-values.ts'
 
+const coordinatorPrefix = 'coordinator:'
 const faults = faultsIn('command', 'testCluster')
 
 /** Injects a fault into the target nodes, or undoes one. Throws Failure if an argument is invalid. */
-export async function act(nodes: TestNodes, action: string, target: string, options: FaultOptions): Promise<void> {
+export async function act(
+  nodes: TestNodes,
+  action: string,
+  target: string,
+  options: FaultOptions & { readonly for?: string },
+): Promise<void> {
   const repair = repairs.find((name) => name === action)
-  if (repair !== undefined) return nodes[repair](targetIds(nodes, target, repair === 'start'))
+  const resolve = (): Promise<string> => withCoordinatorId(nodes, target)
+  if (repair !== undefined) {
+    // A fault moves a role to another node, but its repair must reach the first one.
+    const faulty = nodes.ids.filter((id) => nodes.faultRoles.get(`${repair} ${id}`) === target)
+    return repairNodes(
+      nodes,
+      repair,
+      faulty.length > 0 ? faulty : targetIds(nodes, await resolve(), repair === 'start'),
+    )
+  }
   const kind = kindOf(action)
+  const { repair: ending } = faultTable[kind]
+  const holdMs = options.for === undefined ? undefined : parseTimeLimit('"for"', options.for)
+  const selected = new Map<NodeId, string>()
+  const isCoordinator = target.startsWith(coordinatorPrefix)
+  await injectKind(nodes, kind, isCoordinator ? await resolve() : target, options, (word) => {
+    const selector = String(word).trim()
+    const ids = targetIds(nodes, selector, false)
+    for (const id of ids) selected.set(id, isCoordinator ? target : selector)
+    return ids
+  })
+  for (const [id, selector] of selected)
+    if (selector === 'controller' || selector.includes(':')) nodes.faultRoles.set(`${ending} ${id}`, selector)
+  if (holdMs === undefined) return
+  await delay(systemClock, holdMs)
+  await repairNodes(nodes, ending, [...selected.keys()])
+}
+
+/** Replaces `coordinator:GROUP` with a node id, and returns other targets unchanged. */
+async function withCoordinatorId(nodes: TestNodes, target: string): Promise<string> {
+  if (!target.startsWith(coordinatorPrefix)) return target
+  const brokers = nodes.brokers.filter(({ id }) => nodes.stateOf(id) === 'running')
+  return String(
+    await queryNodes(brokers, 2000, (client) =>
+      findCoordinator(client, target.slice(coordinatorPrefix.length), 30_000),
+    ),
+  )
+}
+
+async function repairNodes(nodes: TestNodes, repair: (typeof repairs)[number], ids: readonly NodeId[]): Promise<void> {
+  for (const id of ids) nodes.faultRoles.delete(`${repair} ${id}`)
+  await nodes[repair](ids)
+}
+
+async function injectKind(
+  nodes: TestNodes,
+  kind: FaultKind,
+  target: string,
+  options: FaultOptions,
+  idsOf: (word: string | number) => readonly NodeId[],
+): Promise<void> {
   const row = faultTable[kind]
-  const idsOf = (word: string | number): readonly NodeId[] => targetIds(nodes, String(word).trim(), false)
   if (row.scope === 'process') return nodes[row.action](idsOf(target))
   if (row.scope === 'sides')
     return inject(nodes, { scope: 'sides', groups: parseSides(target).map((side) => side.flatMap(idsOf)) })

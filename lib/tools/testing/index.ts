@@ -3,6 +3,7 @@
  * package's type declarations are generated from this file alone, so it must not export types from other files.
  */
 import { Failure, usageFailure } from '../common/failure.ts'
+import { kafkaTimingConfigs } from '../local-cluster/kafka-timing.ts'
 import { SavedNodes, TestNodes } from './nodes.ts'
 
 /** Settings of a topic, as in a topics file. Omitted settings use the cluster's defaults. */
@@ -32,6 +33,8 @@ export interface ClusterOptions {
   readonly host?: string
   /** Topics to create, keyed by name, or the path of a topics file. Other topics are created on first use. */
   readonly topics?: string | Readonly<Record<string, TopicOptions>>
+  /** Makes failovers take as long as in Kafka, like `samsa up --kafka-timing`. */
+  readonly kafkaTiming?: boolean
   /** Kafka's broker configs, such as `{ 'num.partitions': 6 }`. */
   readonly set?: Readonly<Record<string, string | number | boolean>>
 }
@@ -71,6 +74,8 @@ export interface DeedOptions {
   readonly out?: boolean
   /** Limits `link` to the messages from the first node to the second. */
   readonly oneWay?: boolean
+  /** Waits this long, such as `5s`, and then starts, resumes or heals the same nodes. */
+  readonly for?: string
 }
 
 /** The parameters of a client fault, and the requests that it selects. By default, it selects all requests. */
@@ -188,6 +193,34 @@ export interface VerifyOptions {
   readonly reset?: () => unknown
   /** Requires the output of each key to be in order, even if the run without faults does not preserve that order. */
   readonly ordered?: boolean
+  /** Crash points to leave out, such as `before-produce:reject`. */
+  readonly skip?: readonly string[]
+}
+
+/** The load of `check`. The options correspond to the flags of `samsa chaos run`. */
+export interface CheckOptions {
+  readonly workload?: 'records' | 'transactions' | 'groups' | 'admin' | 'engine'
+  readonly acks?: 1 | 'all'
+  /** Records per second. Defaults to 200. */
+  readonly rate?: number
+  /** Defaults to 3. */
+  readonly partitions?: number
+  /** Defaults to 3, or to the number of nodes if there are fewer. */
+  readonly replicas?: number
+  /** Configs of the topic, such as `{ 'min.insync.replicas': 1 }`. */
+  readonly config?: Readonly<Record<string, string | number | boolean>>
+}
+
+/** The scope of a check that has passed. */
+export interface CheckResult {
+  /** The number of acknowledged records. */
+  readonly records: number
+  /** The descriptions of the observed faults. */
+  readonly faults: readonly string[]
+  /** The tested acks and replication settings. */
+  readonly tested: string
+  /** The gaps of the check, such as topics with weaker settings. */
+  readonly warnings: readonly string[]
 }
 
 /** A child process, as returned by `spawn` or `fork`. */
@@ -221,9 +254,9 @@ export interface Cluster extends AsyncDisposable {
    */
   reset(): Promise<void>
   /**
-   * Injects a fault, like `samsa chaos`. `target` is a node id, `controller`, `leader:TOPIC/PARTITION`, `random`, or
-   * `all` (the default). For `split`, it lists the sides of the network partition, such as `1,2/3`.
-   * For `link`, it names both ends, such as `1,2`.
+   * Injects a fault, like `samsa chaos`. `target` is a node id, `controller`, `leader:TOPIC/PARTITION`,
+   * `coordinator:GROUP`, `random`, or `all` (the default). For `split`, it lists the sides of the network partition,
+   * such as `1,2/3`. For `link`, it names both ends, such as `1,2`.
    */
   chaos(action: Deed, target?: string, options?: DeedOptions): Promise<void>
   /** Injects a fault between the brokers and their clients, like `samsa chaos clients`. */
@@ -242,6 +275,11 @@ export interface Cluster extends AsyncDisposable {
    * duplicated, throws an error that includes the timeline of an affected record.
    */
   verify(options: VerifyOptions, start: StartWorker): Promise<void>
+  /**
+   * Writes and reads a new topic while `scenario` injects faults, like `samsa chaos run -- COMMAND`. Then undoes all
+   * faults, and throws if there was an anomaly, such as a lost record, or if the scenario has thrown.
+   */
+  check(scenario: (topic: string) => unknown, options?: CheckOptions): Promise<CheckResult>
   /** Takes a snapshot for `createCluster({ from })`. The cluster keeps running. */
   save(): Promise<SavedCluster>
   /** Stops the cluster. */
@@ -251,12 +289,14 @@ export interface Cluster extends AsyncDisposable {
 /** Starts an in-process cluster on free local ports, and resolves when it is ready. */
 export async function createCluster(options: ClusterOptions = {}): Promise<Cluster> {
   return explained(async () => {
-    const { from, nodes: count = from?.nodes ?? 1, port = 0, advertise, host, topics, set = {}, ...others } = options
+    const { from, nodes: count = from?.nodes ?? 1, port = 0, advertise, host, topics, ...rest } = options
+    const { set: own, kafkaTiming, ...others } = rest
+    const set = { ...(kafkaTiming === true && kafkaTimingConfigs), ...own }
     const [unknown] = Object.keys(others)
     if (unknown !== undefined)
       throw usageFailure(
         `createCluster has no option "${unknown}".`,
-        'Its options are from, nodes, port, advertise, host, topics and set.',
+        'Its options are from, nodes, port, advertise, host, kafkaTiming, topics and set.',
       )
     rejectMockedTimers()
     const create = topics === undefined ? undefined : await (await import('./topics.ts')).prepareTopics(topics, count)
@@ -304,6 +344,7 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
       advance: (time, { silent } = {}) => explained(async () => nodes.advance(await parseDuration(time), silent)),
       verify: (verifyOptions, start) =>
         explained(async () => (await import('./verify.ts')).verify(nodes, verifyOptions, start)),
+      check: (scenario, load = {}) => explained(async () => (await import('./check.ts')).check(nodes, scenario, load)),
       save: () => nodes.save(),
       stop,
       [Symbol.asyncDispose]: stop,

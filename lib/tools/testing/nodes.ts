@@ -77,6 +77,8 @@ export class TestNodes {
   #releasePorts: (() => void) | undefined
   readonly #paused = new Map<NodeId, Pause>()
   readonly #agingClocks = new Map<NodeId, TestAgingClock>()
+  /** The role by which each active fault has selected its node, keyed by the fault's repair and the node id. */
+  readonly faultRoles = new Map<string, string>()
   readonly errors = new ForcedErrors((topic) => this.#topicId(topic))
   readonly #sessions = new GroupSessions(() => systemClock.monotonic() + this.#skipped.totalMs)
 
@@ -145,6 +147,10 @@ export class TestNodes {
     return this.#running
   }
 
+  stateOf(id: NodeId): 'running' | 'paused' | 'gone' {
+    return this.#paused.has(id) ? 'paused' : this.#running.has(id) ? 'running' : 'gone'
+  }
+
   /** Starts the given nodes unless they are already running. If one fails to start, all nodes are killed. */
   async start(ids = this.ids): Promise<void> {
     const stop = new AbortController()
@@ -205,6 +211,7 @@ export class TestNodes {
   async reset(): Promise<void> {
     await this.kill()
     this.errors.clear()
+    this.faultRoles.clear()
     await this.#startAfresh()
   }
 

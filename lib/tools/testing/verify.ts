@@ -15,17 +15,22 @@ import {
 } from '../chaos/core/application/sample.ts'
 import { findingLines, totalsText } from '../chaos/core/application/text.ts'
 import type { ApplicationVerdict } from '../chaos/core/application/verdict.ts'
-import { defaultKinds, planCrashPoints, type TestedKind, testedKinds } from '../chaos/core/application/crash-points.ts'
+import {
+  defaultKinds,
+  planCrashPoints,
+  rejectPoint,
+  type TestedKind,
+  testedKinds,
+} from '../chaos/core/application/crash-points.ts'
 import { profileOf } from '../chaos/core/application/profile.ts'
 import { possibleKinds } from '../chaos/core/schedule.ts'
 import { Failure, exit, usageFailure } from '../common/failure.ts'
 import { systemRandom } from '../../common/system-deps.ts'
-import { localClientDeps } from '../local-cluster/node-client.ts'
 import { canInject } from '../local-cluster/application-signals.ts'
-import { act, inject, rejectIfUnsupported } from './chaos.ts'
+import { rejectIfUnsupported } from './chaos.ts'
+import { runDeps } from './run-deps.ts'
 import type { TestNodes } from './nodes.ts'
 import { type StartWorker, Workers } from './workers.ts'
-import type { Injection } from '../../common/fault-table.ts'
 
 /** Duplicates the public type in index.ts, which must not export types from other files. */
 interface VerifyOptions {
@@ -42,6 +47,7 @@ interface VerifyOptions {
   readonly lookup?: Readonly<Record<string, Readonly<Record<string, object | string>>>>
   readonly reset?: () => unknown
   readonly ordered?: boolean
+  readonly skip?: readonly string[]
 }
 
 /** The first serial number that no run of this process has used. Workers may deduplicate across runs. */
@@ -72,7 +78,9 @@ export async function verify(nodes: TestNodes, options: VerifyOptions, start: St
   )
   const { normal } = baseline.learned
   const profile = profileOf(baseline.seen)
-  const points = planCrashPoints(profile, kinds, seed)
+  // A worker may react to a permanent error by crashing, which must not end the process of the test.
+  const skipped = [...(options.skip ?? []), ...(workers.areProcesses ? [] : [rejectPoint])]
+  const points = planCrashPoints(profile, kinds, seed).filter((point) => !skipped.includes(point))
   const durationMs = (options.seconds ?? 10) * 1000
   const faulty = await runOnce({ kinds, points, normal, profile, durationMs, pauseMs: 500 })
   if (!faulty.verdict.passed) throw verdictFailure(faulty, `To reproduce, use seed: ${seed}`)
@@ -133,26 +141,6 @@ function sampleOf({ sample: documents = [], keyField }: VerifyOptions, match: Ma
 
 function bytesOf(document: object | string): Buffer {
   return Buffer.from(typeof document === 'string' ? document : JSON.stringify(document))
-}
-
-function runDeps(nodes: TestNodes) {
-  const on = (action: string) => (node: number) => act(nodes, action, String(node), {})
-  return {
-    client: localClientDeps('memory'),
-    actions: {
-      kill: on('kill'),
-      pause: on('pause'),
-      resume: on('resume'),
-      start: on('start'),
-      stop: on('stop'),
-      inject: async (injection: Injection) => inject(nodes, injection),
-      heal: () => act(nodes, 'heal', 'all', {}),
-    },
-    controller: () => Promise.resolve(undefined),
-    processes: () =>
-      Promise.resolve(new Map(nodes.ids.map((id) => [id, nodes.running.has(id) ? 'running' : 'gone'] as const))),
-    append: () => undefined,
-  }
 }
 
 function verdictFailure(

@@ -22,6 +22,7 @@ t.test('plans four faults before and after each step that the application takes'
       ...expected,
       'before-produce:abort',
       'before-produce:outage',
+      'before-produce:reject',
       'before-produce:stop',
       'clients:refuse',
       'clients:silence',

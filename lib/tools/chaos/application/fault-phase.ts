@@ -36,6 +36,8 @@ export interface FaultPlan {
   readonly kinds: readonly TestedKind[]
   /** The crash points, in the order in which they are tried. */
   readonly points: readonly CrashPoint[]
+  /** The crash points that the user has excluded. */
+  readonly skipped?: readonly string[] | undefined
   /** A fault to repeat until the output is wrong, instead of all others. */
   readonly only?: CrashPoint | FaultKind | undefined
   /** How long the run sends records and injects faults. */

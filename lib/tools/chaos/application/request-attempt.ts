@@ -2,11 +2,11 @@
 import type { Millis } from '../../../common/ids.ts'
 import { type Release, retriableErrors } from '../../../common/request-steps.ts'
 import { describePoint, provocationOf, type RequestPoint, splitPoint } from '../core/application/crash-points.ts'
-import type { Profile } from '../core/application/events.ts'
+import type { EffectEvent, Profile } from '../core/application/events.ts'
 import { placeName } from '../core/application/observation.ts'
 import { commitWaitMs } from '../core/application/profile.ts'
 import { findLossWindow, isExposed } from '../core/application/windows.ts'
-import { type Attempt, type CrashPointDeps, HeldRequests, shutdownMs } from './attempt.ts'
+import { type Attempt, type CrashPointDeps, HeldRequests, reachMs, shutdownMs } from './attempt.ts'
 import type { HeldRequest } from './request-watch.ts'
 import { injectionOf } from '../../../common/fault-table.ts'
 
@@ -18,6 +18,12 @@ const aimMs: Millis = 1000
  * exhausts a small retry budget, such as the five retries of KafkaJS, but not the default `delivery.timeout.ms`.
  */
 const outage = { minMs: 6500, maxMs: 12_000, attempts: 6 } as const
+
+/** How long sends fail permanently. Later batches must fail too, or they would overtake the first one. */
+const rejectionMs: Millis = 2000
+
+/** How long a killed leader may take to be replaced, even with Kafka's timing. */
+const failoverMs: Millis = 20_000
 
 /** How long a removed member may take to rejoin. It finds out with its next heartbeat, by default within 3 s. */
 const rejoinMs: Millis = 4000
@@ -105,6 +111,8 @@ export class RequestAttempt implements Attempt {
         return this.#release(action === 'drop' ? 'drop' : error)
       case 'outage':
         return this.#keepFailing(request, error)
+      case 'reject':
+        return this.#recordEffect(await this.#reject(request))
       case 'abort':
         // Brokers return this error if they cannot verify a transaction, and all clients must then abort it.
         return this.#release('INVALID_TXN_STATE')
@@ -155,6 +163,34 @@ export class RequestAttempt implements Attempt {
     await until(() => hasGivenUp() || isLongEnough(), outage.maxMs)
   }
 
+  /** Fails the sends to the request's topics. Other topics stay writable, so that they can receive dead letters. */
+  async #reject(first: HeldRequest): Promise<EffectEvent['effect']> {
+    const { processes, until } = this.#deps
+    // No client retries this error, and it does not blame the record, which would be a reason to drop that record.
+    const error = 'TOPIC_AUTHORIZATION_FAILED'
+    const [exits, topics] = [processes.ended.length, first.partitions.map(({ topic }) => topic)]
+    const hasExited = (): boolean => processes.ended.length > exits
+    this.#release(error)
+    this.#respond = ({ partitions }) => (partitions.some(({ topic }) => topics.includes(topic)) ? error : 'continue')
+    await until(hasExited, rejectionMs)
+    let hasContinued = false
+    this.#respond = () => {
+      hasContinued = true
+      return 'continue'
+    }
+    await until(() => hasContinued || hasExited(), reachMs(this.#profile))
+    if (hasExited()) return 'exited'
+    if (hasContinued) return 'continued'
+    // To stop working is a correct reaction to a permanent error, after which an operator restarts the application.
+    await this.#restart('kill')
+    return 'stopped'
+  }
+
+  #recordEffect(effect: EffectEvent['effect']): void {
+    const { recorder } = this.#deps
+    recorder.add({ e: 'effect', t: recorder.now(), point: this.#point, effect })
+  }
+
   async #restart(how: 'kill' | 'stop', request?: HeldRequest): Promise<void> {
     const { processes } = this.#deps
     await processes.endAll(how)
@@ -182,13 +218,28 @@ export class RequestAttempt implements Attempt {
   }
 
   /** Lets a leader acknowledge a batch that no follower has, which it does only for `acks=1`. */
-  async #failOver({ node }: HeldRequest): Promise<void> {
+  async #failOver(request: HeldRequest): Promise<void> {
+    const { node } = request
     const { actions, until } = this.#deps
     await actions.inject(injectionOf('isolate', {}, node))
     this.#release('continue')
     await until(() => false, 300)
     await actions.kill(node)
-    await until(() => false, 1000)
+    // A leader that returns before it has been replaced still has the batch.
+    if (!(await this.#awaitSuccessor(request))) this.#recordEffect('none')
     await actions.start(node)
+  }
+
+  async #awaitSuccessor({ node, partitions }: HeldRequest): Promise<boolean> {
+    const { adminClient } = this.#deps
+    const requireSuccessor = async (): Promise<boolean> => {
+      const { topics } = await adminClient.metadata([...new Set(partitions.map(({ topic }) => topic))])
+      const leaders = partitions.map(
+        ({ topic, partition }) => topics.find(({ name }) => name === topic)?.partitions[partition]?.leader ?? -1,
+      )
+      if (leaders.some((leader) => leader >= 0 && leader !== node)) return true
+      throw new Error('the leader has not been replaced')
+    }
+    return adminClient.retry(failoverMs, requireSuccessor, () => true).catch(() => false)
   }
 }

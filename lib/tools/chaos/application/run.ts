@@ -15,6 +15,7 @@ import { type ApplicationVerdict, judge } from '../core/application/verdict.ts'
 import { chaosClient } from '../clients.ts'
 import { FaultInjector } from '../fault-injector.ts'
 import { delay } from '../../../io/delay.ts'
+import { topicDurabilities } from '../topic-durability.ts'
 import { TopicWatch } from '../topic-watch.ts'
 import { watchConsumption } from './consumption.ts'
 import { FailureProof } from './failure-proof.ts'
@@ -190,6 +191,8 @@ export class ApplicationRun {
     const { workload, out, lookups, partitions, seed, faults, isRepeat } = this.#options
     const inputs = this.#requestFeeder === undefined ? workload.topics : []
     this.#topics = await requireTopics(cluster, [...new Set([...inputs, ...out])], partitions)
+    const topics = await topicDurabilities(cluster, [...new Set([...inputs, ...out])], 60_000)
+    this.#recorder.add({ e: 'settings', brokers: this.#options.brokers.length, topics, skipped: faults?.skipped ?? [] })
     await requireTopics(cluster, [...lookups.keys()], partitions)
     const schemas = new TopicSchemas(cluster)
     await schemas.open([...inputs, ...lookups.keys()], this.#options.schemas)

@@ -16,6 +16,7 @@ export const anomalyKinds = {
   leaders: 'two leaders in one leader epoch',
   torn: 'a transaction that is only partly visible',
   aborted: 'read, but its transaction was not committed',
+  offset: 'a committed offset that its group has lost',
   sequence: 'the brokers lost the sequence number of a producer',
   admin: 'a result of an admin call that no order of the calls explains',
   stalled: 'a partition that made no progress although its replicas were healthy',
@@ -38,6 +39,12 @@ export interface Anomaly {
   readonly what: string
   /** The lines of the history that prove the anomaly, in ascending order and counted from 1. */
   readonly lines: readonly number[]
+}
+
+/** Sorts anomalies by severity, and then by their first evidence. */
+export function worstFirst(anomalies: readonly Anomaly[]): readonly Anomaly[] {
+  const rankOf = ({ kind }: Anomaly): number => Object.keys(anomalyKinds).indexOf(kind)
+  return anomalies.toSorted((a, b) => rankOf(a) - rankOf(b) || (a.lines[0] ?? 0) - (b.lines[0] ?? 0))
 }
 
 /** A problem with one record or offset. */

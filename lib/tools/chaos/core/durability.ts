@@ -35,3 +35,17 @@ export function describeDurability({ replicationFactor, minInsyncReplicas, isUnc
   const elections = isUnclean === true ? ', unclean elections' : ''
   return `${plural(replicationFactor, 'replica')}, ${durabilityConfigs.minIsr}=${minInsyncReplicas}${elections}`
 }
+
+export type TopicDurability = Durability & { readonly name: string }
+
+/** Describes the distinct settings of an application's topics. */
+export function describeTopics(topics: readonly Durability[]): string {
+  return [...new Set(topics.map(describeDurability))].join('; ')
+}
+
+/** Warns about the first topic that is less durable than a cluster of this size allows. */
+export function weakTopicWarning(topics: readonly TopicDurability[], brokers: number): string | undefined {
+  const safe = { replicationFactor: Math.min(3, brokers), minInsyncReplicas: brokers < 3 ? 1 : 2 }
+  const weak = topics.find((topic) => isWeaker(topic, safe))
+  return weak && `Topic "${weak.name}" can lose acknowledged records: ${describeDurability(weak)}.`
+}

@@ -6,6 +6,7 @@ import type { LeaderEpoch, Millis, NodeId, Offset, Timestamp } from '../../../co
 import { integerFrom, isNumber, isText, isTruth, listOf, parseShaped, type Shape } from './event-shape.ts'
 import { type MixedEvent, mixedShapes } from './mixed/events.ts'
 import { type AdminEvent, adminShape } from './admin/operations.ts'
+import { type GroupEvent, groupShapes } from './group-checker.ts'
 
 /** The start of a run, with the parameters needed to repeat it. */
 export interface BegunEvent {
@@ -33,8 +34,8 @@ export interface BegunEvent {
   readonly warnings?: readonly string[]
 }
 
-/** The workloads of a run: only plain records, or additionally transactional processors or mixed tenants. */
-export const workloadKinds = ['records', 'transactions', 'mixed'] as const
+/** The workloads of a run. All of them include the plain records of the first. */
+export const workloadKinds = ['records', 'transactions', 'mixed', 'groups', 'admin', 'engine'] as const
 
 /** A workload. */
 export type WorkloadKind = (typeof workloadKinds)[number]
@@ -231,6 +232,7 @@ export type ChaosEvent =
   | TroubleEvent
   | MixedEvent
   | AdminEvent
+  | GroupEvent
   | EndedEvent
 
 /** The name of the reader that reads everything at the end of a run. */
@@ -337,6 +339,7 @@ const shapes: Readonly<Record<ChaosEvent['e'], Shape>> = {
   view: { t: isNumber, broker: isNumber, partition, leader: isNumber, epoch: isNumber, isr: listOf(isNumber) },
   ...faultShapes,
   ...mixedShapes,
+  ...groupShapes,
   admin: adminShape,
   ended: {
     t: isNumber,

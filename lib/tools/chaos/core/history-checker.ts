@@ -3,15 +3,24 @@
  * history file.
  */
 import type { Millis, Offset } from '../../../common/ids.ts'
-import { type Anomaly, type Finding, Findings, samsaOnlyAnomalies } from './anomaly.ts'
+import { type Anomaly, type Finding, Findings, samsaOnlyAnomalies, worstFirst } from './anomaly.ts'
 import { Downtime, type FaultReport } from './downtime.ts'
-import { type BegunEvent, type ChaosEvent, type EndedEvent, finalReader, type ReadRun } from './events.ts'
+import {
+  type BegunEvent,
+  type ChaosEvent,
+  type EndedEvent,
+  type FaultEvent,
+  finalReader,
+  type HealedEvent,
+  type ReadRun,
+} from './events.ts'
 import type { MixedReport } from './mixed/events.ts'
 import { activityOf, Outages } from './outages.ts'
 import { PartitionChecker } from './partition-checker.ts'
 import { TransactionChecker, type TransactionCounts } from './transaction-checker.ts'
 import { checkAdministration } from './admin/linearizability.ts'
 import { type AdminOperation, describeOperation } from './admin/operations.ts'
+import { GroupChecker } from './group-checker.ts'
 
 /** The result of a run. */
 export interface Verdict {
@@ -24,6 +33,10 @@ export interface Verdict {
   readonly anomalies: readonly Anomaly[]
   /** The number of anomalies, which may exceed the length of `anomalies`. */
   readonly anomalyCount: number
+  /** The worst anomaly, and the fault that preceded it. */
+  readonly worst: { readonly anomaly: Anomaly; readonly fault: FaultEvent | undefined } | undefined
+  readonly offsetCommits: number
+  readonly adminCalls: number
   readonly records: RecordCounts
   readonly transactions: TransactionCounts
   /** The statistics of the mixed workload, which are empty for other workloads. */
@@ -54,6 +67,9 @@ export class HistoryChecker {
   readonly #findings = new Findings()
   readonly #partitions = new Map<number, PartitionChecker>()
   readonly #transactions = new TransactionChecker(this.#findings)
+  readonly #groups = new GroupChecker(this.#findings)
+  /** The faults other than accompanying ones, by id, with the lines at which they began and were healed. */
+  readonly #faults = new Map<number, { readonly fault: FaultEvent; readonly from: number; to: number }>()
   readonly #downtime = new Downtime()
   readonly #counts = { sent: 0, acknowledged: 0, unknown: 0, refused: 0, read: 0, kept: 0 }
   readonly #mixed: MixedReport = { total: null, windows: [], catchUps: [] }
@@ -123,6 +139,10 @@ export class HistoryChecker {
         return this.#finish(event, line)
       case 'admin':
         return void this.#calls.set(event.operation, line)
+      case 'commit':
+      case 'committed':
+      case 'consumed':
+        return this.#groups.add(event, line)
       case 'anomaly':
         return this.#addAnomaly(event.anomaly, line)
       case 'caughtUp':
@@ -134,6 +154,7 @@ export class HistoryChecker {
         return
       case 'fault':
       case 'healed':
+        return this.#addFault(event, line)
       case 'trouble':
         return
     }
@@ -157,6 +178,7 @@ export class HistoryChecker {
       ended.missedFaults === 0 &&
       ended.scenarioFailure === undefined &&
       ended.crashes === 0
+    const [worst] = worstFirst(this.#findings.all())
     return {
       passed:
         isComplete &&
@@ -166,6 +188,9 @@ export class HistoryChecker {
       begun: this.#begun,
       anomalies: this.#findings.all(),
       anomalyCount: this.#findings.count,
+      worst: worst && { anomaly: worst, fault: this.#faultBefore(worst) },
+      offsetCommits: this.#groups.commits,
+      adminCalls: this.#calls.size,
       records: { ...this.#counts },
       transactions: this.#transactions.counts,
       mixed: this.#mixed,
@@ -174,6 +199,20 @@ export class HistoryChecker {
       ended,
       lastMs: this.#lastMs,
     }
+  }
+
+  #addFault(event: FaultEvent | HealedEvent, line: number): void {
+    const known = this.#faults.get(event.id)
+    if (known !== undefined) known.to = line
+    else if (event.e === 'fault' && event.beside === undefined)
+      this.#faults.set(event.id, { fault: event, from: line, to: Infinity })
+  }
+
+  #faultBefore({ kind, lines }: Anomaly): FaultEvent | undefined {
+    const faults = [...this.#faults.values()]
+    // A loss is noticed only at the end of the run, but usually happens soon after the acknowledgement.
+    const afterAcknowledgement = kind === 'lost' ? faults.find(({ to }) => to > (lines[0] ?? 0)) : undefined
+    return (afterAcknowledgement ?? faults.findLast(({ from }) => from < (lines.at(-1) ?? 0)))?.fault
   }
 
   #finish(event: EndedEvent, line: number): void {

@@ -28,7 +28,7 @@ export const diskLossKinds: readonly FaultKind[] = faultsIn('run').filter(isDisk
  * Default run parameters. The rate is high enough to reveal gaps of a few milliseconds, and low enough for three nodes
  * on two cores.
  */
-export const runDefaults = { pauseBetween: 1.5, rate: 2000, partitions: 6 } as const
+export const runDefaults = { seconds: 60, recovery: 30, pauseBetween: 1.5, rate: 2000, partitions: 6 } as const
 
 /** The target of a fault: a node or an application process. `place` is an index into the list of nodes or processes. */
 export type FaultTarget =

@@ -4,6 +4,7 @@ import { expectations } from '../../chaos/core/application/events.ts'
 import { runDefaults } from '../../chaos/core/schedule.ts'
 import { integer } from '../../common/values.ts'
 import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
+import { kafkaTimingOption } from '../../local-cluster/kafka-timing.ts'
 import { configEntry } from '../shared/config-units.ts'
 import { keyValue, names, seconds, variableNames } from '../shared/parsers.ts'
 
@@ -78,6 +79,7 @@ const declareInputAndFaults = (chaos: CliCommand) =>
       `how long to inject faults (default: until all crash points were tried, at most ${defaultSeconds.exhaustive})`,
       seconds,
     )
+    .option('--skip <points>', 'comma-separated crash points to leave out, such as before-produce:reject', names)
     .option('--require-coverage', 'fail unless all reachable crash points were tried')
     .option(
       '--seed <number>',
@@ -112,6 +114,7 @@ export const declareChaosApp = (chaos: CliCommand) =>
     .option('--nodes <count>', 'number of nodes', integer(1, 99), 3)
     .option('--partitions <count>', 'partitions of each topic', integer(1, 1000), runDefaults.partitions)
     .option('--set <key=value>', 'Kafka broker config to set on every node; can be repeated', configEntry)
+    .option(...kafkaTimingOption)
     .addOption(
       new Option('--dir <path>', 'use the running local cluster in this directory').default('', 'a new cluster'),
     )

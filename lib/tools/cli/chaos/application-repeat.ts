@@ -32,7 +32,7 @@ export function parseOnly({ only, faults, nodes }: ChaosAppFlags, dependencies: 
       `"${only}" is not a crash point or a kind of random fault.`,
       [
         `A crash point is before-STEP:ACTION or after-STEP:ACTION. The steps are ${steps.join(', ')}.`,
-        'The actions are kill, drop, error and rebalance, and at before-produce also stop, outage, abort and failover.',
+        'The actions are kill, drop, error and rebalance, and at before-produce also stop, outage, reject, abort and failover.',
         'Other crash points are mid-batch:kill, mid-batch:stop, clients:slow, clients:silence, clients:refuse and input:poison.',
         'A dependency has points such as after-DATABASE_URL.2:kill and before-WEBHOOK_URL.1:500.',
         `The random faults are ${randomKinds.join(', ')}.`,

@@ -1,6 +1,5 @@
 /** Connects one run of `samsa chaos app` to its cluster, the application's processes, the proxies and the history. */
-import { mkdtemp, readFile, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { assessGroup } from '../../../client/explain/explain-group.ts'
 import { messageOf } from '../../../common/errors.ts'
@@ -15,11 +14,10 @@ import { firstSerial } from '../../chaos/core/application/ids.ts'
 import type { Dependency } from '../../chaos/deps.ts'
 import { newClusterDir } from '../../local-cluster/cluster-files.ts'
 import { type ClusterState, requireState } from '../../local-cluster/cluster-state.ts'
-import { localClientDeps, queryNodes } from '../../local-cluster/node-client.ts'
-import { activeController } from '../../local-cluster/node-targets.ts'
+import { queryNodes } from '../../local-cluster/node-client.ts'
 import { clusterVariables } from '../exec/cluster-variables.ts'
-import { killNodes, removal, startTemporaryCluster } from '../exec/temporary-cluster.ts'
-import { Watchdog } from '../exec/watchdog.ts'
+import { withTemporaryCluster } from '../exec/temporary-cluster.ts'
+import { withKafkaTiming } from '../../local-cluster/kafka-timing.ts'
 import { assessmentText } from '../explain/group.ts'
 import { requestSender, runShellCommand, stateCommand } from '../../local-chaos/application-commands.ts'
 import { withProxies } from '../../local-chaos/application-dependencies.ts'
@@ -27,9 +25,8 @@ import { CommandProcesses } from '../../local-chaos/application-processes.ts'
 import { say } from '../shared/output.ts'
 import { showProgress } from './application-progress.ts'
 import { endedFailure, type Outcome, type Plan, rejectedFailure, unreadFailure } from './application-report.ts'
-import { chaosActions } from '../../local-chaos/fault-injection.ts'
 import { HistoryFile, historiesPath } from '../../local-chaos/history-file.ts'
-import { processesOf } from '../../local-chaos/node-processes.ts'
+import { localRunDeps } from '../../local-chaos/run-deps.ts'
 import { writeDurably } from '../../../platform/durable-files.ts'
 
 /** The faults of a run, or the input that it replays without faults. */
@@ -58,16 +55,10 @@ export async function withCluster<T>(
     )
   }
   if (flags.dir !== '') return useState(await requireState(flags.dir), () => undefined)
-  const dir = await mkdtemp(join(tmpdir(), 'samsa-app-'))
-  const watchdog = new Watchdog(dir)
-  try {
-    const state = await startTemporaryCluster(dir, { nodes: flags.nodes, set: flags.set ?? [], timeout: 60 })
-    return await useState(state, (groups) => watchdog.watch(...groups))
-  } finally {
-    await killNodes(dir)
-    await rm(dir, removal)
-    watchdog.dismiss()
-  }
+  const { nodes, set = [] } = withKafkaTiming(flags)
+  return withTemporaryCluster('app', { nodes, set, timeout: 60 }, (state, watchdog) =>
+    useState(state, (groups) => watchdog.watch(...groups)),
+  )
 }
 
 /** Runs the application once. Throws Failure. */
@@ -91,10 +82,7 @@ export async function runOnce(plan: Plan, cluster: UsedCluster, { faults, replay
       brokers: state.nodes.flatMap(({ id, host, port }) => (port === null ? [] : [{ id, host, port }])),
     },
     {
-      client: localClientDeps(state.dir),
-      actions: chaosActions(state.dir, 30_000, say),
-      controller: () => activeController(state, 1500).catch(() => undefined),
-      processes: async () => processesOf(await requireState(state.dir)),
+      ...localRunDeps(state, say),
       append: (line) => history.append(line),
       application: processes,
       dependencies: proxies,

@@ -89,11 +89,13 @@ async function runAll(plan: Plan, run: (faults: FaultPlan | undefined) => Promis
 }
 
 function planFaults({ flags, kinds, seed, only }: Plan, learned: Learned): FaultPlan {
+  const points = planCrashPoints(learned.profile, kinds, seed).filter((point) => flags.skip?.includes(point) !== true)
   return {
     ...learned,
     kinds,
     only,
-    points: only === undefined ? planCrashPoints(learned.profile, kinds, seed) : [only].filter(isCrashPoint),
+    points: only === undefined ? points : [only].filter(isCrashPoint),
+    skipped: flags.skip,
     durationMs: 1000 * (flags.seconds ?? defaultSeconds[only === undefined ? 'exhaustive' : 'only']),
     isExhaustive: flags.seconds === undefined && only === undefined,
     poison: flags.poison === true ? undefined : flags.poison,
@@ -149,6 +151,10 @@ async function buildPlan(command: readonly string[], flags: ChaosAppFlags): Prom
       'Use key, a field such as id or order.id, header:NAME, or two of them: id=order.id.',
     )
   validateFlags(flags)
+  if (flags.kafkaTiming === true && flags.dir !== '')
+    throw usageFailure('--kafka-timing and --dir cannot be combined.', 'Start that cluster with --kafka-timing.')
+  const unknown = flags.skip?.find((point) => !isCrashPoint(point))
+  if (unknown !== undefined) throw usageFailure(`"${unknown}" in --skip is not a crash point.`)
   requireCommand(command)
   const dependencies = parseDependencies(flags.dependency ?? [])
   const nodes = flags.dir === '' ? flags.nodes : (await requireState(flags.dir)).nodes.length

@@ -5,6 +5,7 @@ import { declareClients } from './client-flags.ts'
 import {
   targets,
   declareAct,
+  declareShrink,
   declareSignal,
   declareStart,
   declareFault,
@@ -105,6 +106,7 @@ function addBackup(chaos: CliCommand): void {
 
 function addOthers(chaos: CliCommand): void {
   declareTrigger(chaos).handler(async () => (await import('./trigger.ts')).chaosAt)
+  declareShrink(chaos).handler(async () => (await import('./shrink.ts')).chaosShrink)
   chaos
     .command('check')
     .description('check the history of a chaos run again')

@@ -1,6 +1,7 @@
 /** Declares the arguments and flags of `samsa chaos`, and their parsed types. */
 import { steps } from '../../../common/request-steps.ts'
 import { commonActions } from '../../chaos/core/application/crash-points.ts'
+import { anomalyKinds } from '../../chaos/core/anomaly.ts'
 import { workloadKinds } from '../../chaos/core/events.ts'
 import { defaultRunKinds, diskLossKinds, runDefaults } from '../../chaos/core/schedule.ts'
 import type { ProcessAction } from '../../local-chaos/node-actions.ts'
@@ -96,23 +97,10 @@ export const declareTrigger = (chaos: CliCommand) =>
 
 export type TriggerFlags = FlagsOf<typeof declareTrigger>
 
-export const declareChaosRun = (chaos: CliCommand) =>
+/** Declares a command with the options of the checked load. */
+const declareLoad = (chaos: CliCommand, name: string) =>
   chaos
-    .command('run')
-    .description('inject random faults under load, check every record, and give a verdict')
-    .argument('[scenario...]', 'a command, after "--", that injects the faults instead of a random schedule')
-    .option('--seconds <seconds>', 'length of the schedule; slow recoveries prolong the run', seconds, 60)
-    .option(
-      '--seed <number>',
-      'random seed; the same seed injects the same faults (default: random, and printed)',
-      integer(0, 0xffffffff),
-    )
-    .option(
-      '--faults <kinds>',
-      `comma-separated faults to inject: ${defaultRunKinds.join(', ')}; injected only if listed: ${diskLossKinds.join(', ')}`,
-    )
-    .option('--pause-between <seconds>', 'mean time between faults', seconds, runDefaults.pauseBetween)
-    .option('--hold <time>', 'how long each fault lasts: 20s (default: a few seconds, and longer for partial faults)')
+    .command(name)
     .option(
       '--max-outage <time>',
       'report an anomaly if a client of any workload, such as a producer, a consumer or a transaction, makes no progress for longer than this: 3s',
@@ -120,7 +108,7 @@ export const declareChaosRun = (chaos: CliCommand) =>
     .addOption(
       new Option(
         '--workload <kind>',
-        '"transactions" also copies the records through chains of transactions; "mixed" adds tenants with many kinds of load',
+        '"transactions" also copies the records through chains of transactions; "mixed" adds tenants with many kinds of load; "groups" adds consumer groups; "admin" adds concurrent administration; "engine" adds both',
       )
         .choices(workloadKinds)
         .default('records'),
@@ -151,8 +139,51 @@ export const declareChaosRun = (chaos: CliCommand) =>
       '--recovery <seconds>',
       'how long to wait for all replicas to be in sync, before the first fault and after the last',
       seconds,
-      30,
+      runDefaults.recovery,
     )
+
+export type LoadFlags = FlagsOf<typeof declareLoad>
+
+export const declareShrink = (chaos: CliCommand) =>
+  declareLoad(chaos, 'shrink')
+    .summary('reduce the script of a failed chaos run')
+    .description('remove faults from a failing script, on temporary clusters with the settings of the local cluster')
+    .argument('<script>', 'shell script with one fault per line, as a failed "samsa chaos run" saves it')
+    .addOption(
+      new Option(
+        '--anomaly <kind>',
+        'anomaly that the script must keep causing (default: any failure of the cluster)',
+      ).choices(Object.keys(anomalyKinds)),
+    )
+    .option('--budget <seconds>', 'time after which no further fault is injected', seconds, 300)
+    .option('--runs <count>', 'how often to repeat the result, to measure how often it fails', integer(1, 1000), 5)
+    .dirOptions()
+    .examples('samsa chaos shrink scenario.sh --acks 1 --anomaly lost --budget 2m')
+    .note('This command exits with 0 if it has saved a script that failed at least once, and with 1 otherwise.')
+
+export type ShrinkFlags = FlagsOf<typeof declareShrink>
+
+export const declareChaosRun = (chaos: CliCommand) =>
+  declareLoad(chaos, 'run')
+    .description('inject random faults under load, check every record, and give a verdict')
+    .argument('[scenario...]', 'a command, after "--", that injects the faults instead of a random schedule')
+    .option(
+      '--seconds <seconds>',
+      'length of the schedule; slow recoveries prolong the run',
+      seconds,
+      runDefaults.seconds,
+    )
+    .option(
+      '--seed <number>',
+      'random seed; the same seed injects the same faults (default: random, and printed)',
+      integer(0, 0xffffffff),
+    )
+    .option(
+      '--faults <kinds>',
+      `comma-separated faults to inject: ${defaultRunKinds.join(', ')}; injected only if listed: ${diskLossKinds.join(', ')}`,
+    )
+    .option('--pause-between <seconds>', 'mean time between faults', seconds, runDefaults.pauseBetween)
+    .option('--hold <time>', 'how long each fault lasts: 20s (default: a few seconds, and longer for partial faults)')
     .dirOptions()
     .examples(
       'samsa chaos run',

@@ -2,6 +2,8 @@
 import type { NodeId } from '../../../common/ids.ts'
 import { systemClock } from '../../../common/system-deps.ts'
 import { delay } from '../../../io/delay.ts'
+import { createDirectory } from '../../../platform/durable-files.ts'
+import { historiesPath } from '../../local-chaos/history-file.ts'
 import { terminationSignals } from '../../../platform/signals.ts'
 import { parseTimeLimit } from '../../chaos/fault-values.ts'
 import { exit } from '../../common/failure.ts'
@@ -36,6 +38,8 @@ export async function injectFor(
   flags: ProcessFlags,
   inject: () => Promise<readonly NodeId[]>,
 ): Promise<number> {
+  // This folder tells `samsa exec` that a failover was intended. A full disk must not prevent the fault.
+  await createDirectory(historiesPath((await requireState(flags.dir)).dir)).catch(() => undefined)
   if (flags.for === undefined) return inject().then(() => exit.ok)
   const holdMs = parseTimeLimit('--for', flags.for)
   const stop = new AbortController()

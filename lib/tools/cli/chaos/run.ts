@@ -8,30 +8,29 @@ import type { ChaosDeps } from '../../chaos/deps.ts'
 import { parseTimeLimit } from '../../chaos/fault-values.ts'
 import { ChaosRun, UnhealthyClusterError, type RunOptions, scheduleOf, topicsOf } from '../../chaos/run.ts'
 import { systemRandom } from '../../../common/system-deps.ts'
-import { localClientDeps, queryNodes } from '../../local-cluster/node-client.ts'
+import { queryNodes } from '../../local-cluster/node-client.ts'
 import { progressNews, tellPages, verdictNews } from './run-news.ts'
 import { ChaosScreen } from './run-screen.ts'
-import { eachLine, HistoryFile } from '../../local-chaos/history-file.ts'
+import { eachLine, HistoryFile, scriptPathOf } from '../../local-chaos/history-file.ts'
 import { printVerdict, printVerdictJson, type VerdictPlace } from './verdict-text.ts'
 import { withRunLock } from '../../local-chaos/run-lock.ts'
 import { type ClusterState, requireState } from '../../local-cluster/cluster-state.ts'
 import { exit, Failure, readFailure, usageFailure } from '../../common/failure.ts'
 import { chaosActions } from '../../local-chaos/fault-injection.ts'
-import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { plural } from '../../../common/quantities.ts'
 import { say } from '../shared/output.ts'
 import { nodeFaults } from './fault-words.ts'
 import { diskActions, removeRunBackups, risksOfLosing, unsafeLossFailure } from '../../local-chaos/node-disks.ts'
-import { processesOf, usageOf } from '../../local-chaos/node-processes.ts'
-
 import { describeDownNode, downNodes } from '../../local-cluster/readiness.ts'
-import { activeController } from '../../local-cluster/node-targets.ts'
+import { writeDurably } from '../../../platform/durable-files.ts'
+import { localRunDeps } from '../../local-chaos/run-deps.ts'
+import { loadOptions, loadWords, scenarioLine } from './load-options.ts'
 import { terminationSignals } from '../../../platform/signals.ts'
 import { faultsIn, faultTable } from '../../../common/fault-table.ts'
 import { quoteForShell } from '../../../platform/shell.ts'
 import { requireCommand } from '../exec/command-process.ts'
 import { scenarioScript } from './scenario-script.ts'
-import { compareSettings } from './weaker-settings.ts'
+import { compareSettings } from '../../chaos/weaker-settings.ts'
 
 /** Runs the faults, and prints the verdict. */
 export async function chaosRun(scenario: readonly string[], flags: ChaosRunFlags): Promise<number> {
@@ -77,12 +76,8 @@ async function runOn(state: ClusterState, scenario: readonly string[], flags: Ch
   const stop = new AbortController()
   const names = new Map<number, string>()
   const deps: ChaosDeps = {
-    client: localClientDeps(state.dir),
-    actions: chaosActions(flags.dir, 30_000, say),
+    ...localRunDeps(state, say),
     disks: diskActions(state.dir, options.recoveryMs),
-    controller: () => activeController(state, 1500).catch(() => undefined),
-    processes: async () => processesOf(await requireState(flags.dir)),
-    usage: async () => usageOf(await requireState(flags.dir)),
     append: (line) => {
       file.append(line)
       if (flags.json !== true && /^\{"e":"(?:fault|healed)"/.test(line)) showFault(line, names, screen)
@@ -94,7 +89,9 @@ async function runOn(state: ClusterState, scenario: readonly string[], flags: Ch
     const verdict = await runWithProgress(run, options, deps, state.dir, flags.json === true ? undefined : screen)
     await tellPages(state.dir, verdictNews(verdict))
     await file.close()
-    await report(verdict, flags, { history: file.path, repeat: repeatLine(options, scenario, flags) })
+    const hasScript = !verdict.passed && scenario.length === 0 && verdict.faults.length > 0
+    const script = hasScript ? await saveScript(scriptPathOf(file.path), run, verdict, flags) : undefined
+    await report(verdict, flags, { history: file.path, script, repeat: repeatLine(options, scenario, flags) })
     if (verdict.passed) await removeTopics(state, topicsOf(options))
     return verdict.ended?.reason === 'interrupted' && verdict.passed
       ? exit.interrupted
@@ -107,6 +104,18 @@ async function runOn(state: ClusterState, scenario: readonly string[], flags: Ch
     release()
     await removeRunBackups(state)
   }
+}
+
+async function saveScript(
+  path: string,
+  run: ChaosRun,
+  verdict: Verdict,
+  flags: ChaosRunFlags,
+): Promise<VerdictPlace['script']> {
+  await writeDurably(path, run.script(verdict), 0o777)
+  const anomaly = verdict.worst === undefined ? '' : ` --anomaly ${verdict.worst.anomaly.kind}`
+  const shrink = `samsa chaos shrink ${quoteForShell(path)}${anomaly}${loadWords(flags)}`
+  return { path, replay: scenarioLine(['sh', path], flags), shrink }
 }
 
 /** Throws Failure unless the cluster and the run's topic can survive the loss of any one disk. */
@@ -159,10 +168,6 @@ function report(verdict: Verdict, flags: { readonly json?: true }, place: Verdic
 }
 
 function optionsOf(state: ClusterState, flags: ChaosRunFlags): RunOptions {
-  const brokers = state.nodes.flatMap(({ id, host, port }) => (port === null ? [] : [{ id, host, port }]))
-  const replicas = flags.replicationFactor ?? Math.min(3, brokers.length)
-  if (replicas > brokers.length)
-    throw usageFailure(`--replication-factor ${replicas} needs ${replicas} brokers, but there are ${brokers.length}.`)
   // No cluster accepts writes while all of its nodes are down, so that outage would fail every run with a limit.
   const omitsKillAll = flags.maxOutage !== undefined && flags.faults === undefined
   const kinds = nodeFaults(flags.faults, state.nodes.length, faultsIn('run')).filter(
@@ -170,22 +175,11 @@ function optionsOf(state: ClusterState, flags: ChaosRunFlags): RunOptions {
   )
   const seed = flags.seed ?? systemRandom.below(1_000_000_000)
   return {
-    workload: flags.workload,
-    seed,
+    ...loadOptions(state, flags, seed),
     durationMs: flags.seconds * 1000,
     kinds,
     pauseMs: flags.pauseBetween * 1000,
-    rate: flags.rate,
-    partitions: flags.partitions,
-    topic: `chaos-${seed}-${Date.now().toString(36)}`,
-    replicas,
-    nodes: state.nodes.map(({ id }) => id),
-    brokers,
-    acks: flags.acks === '1' ? 1 : undefined,
-    topicConfigs: Object.fromEntries(flags.config ?? []),
-    recoveryMs: flags.recovery * 1000,
     holdMs: flags.hold === undefined ? undefined : parseTimeLimit('--hold', flags.hold),
-    maxOutageMs: flags.maxOutage === undefined ? undefined : parseTimeLimit('--max-outage', flags.maxOutage),
   }
 }
 
@@ -266,17 +260,10 @@ function notRecovered({ message, partitions }: UnhealthyClusterError, flags: Cha
 }
 
 function repeatLine(options: RunOptions, scenario: readonly string[], flags: ChaosRunFlags): string {
-  const workload = options.workload === 'records' ? '' : ` --workload ${options.workload}`
+  if (scenario.length > 0) return scenarioLine(scenario, flags)
   const faults = flags.faults === undefined ? '' : ` --faults ${options.kinds.join(',')}`
   const pause = options.pauseMs === runDefaults.pauseBetween * 1000 ? '' : ` --pause-between ${options.pauseMs / 1000}`
-  const partitions = options.partitions === runDefaults.partitions ? '' : ` --partitions ${options.partitions}`
-  const rate = options.rate === runDefaults.rate ? '' : ` --rate ${options.rate}`
-  const factor = flags.replicationFactor === undefined ? '' : ` --replication-factor ${flags.replicationFactor}`
   const hold = options.holdMs === undefined ? '' : ` --hold ${options.holdMs}ms`
-  const outage = options.maxOutageMs === undefined ? '' : ` --max-outage ${options.maxOutageMs}ms`
-  const acks = options.acks === undefined ? '' : ` --acks ${options.acks}`
-  const configs = (flags.config ?? []).map((entry) => ` --config ${quoteForShell(entry.join('='))}`).join('')
-  const schedule = scenario.length > 0 ? '' : ` --seed ${options.seed} --seconds ${options.durationMs / 1000}`
-  const command = scenario.length > 0 ? ` -- ${scenario.map((word) => quoteForShell(word)).join(' ')}` : ''
-  return `samsa chaos run${workload}${schedule}${faults}${pause}${partitions}${rate}${factor}${hold}${outage}${acks}${configs}${dirFlag(flags.dir)}${command}`
+  const schedule = ` --seed ${options.seed} --seconds ${options.durationMs / 1000}${faults}${pause}${hold}`
+  return `samsa chaos run${loadWords(flags, schedule)}`
 }

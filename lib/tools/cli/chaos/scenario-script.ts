@@ -1,54 +1,61 @@
 /** The scenario of `samsa chaos run -- COMMAND`: the user's process, and the faults of the local cluster. */
 import { once } from 'node:events'
-import { describeFault } from '../../../common/fault-text.ts'
 import type { Fault } from '../../../common/faults.ts'
 import type { NodeId } from '../../../common/ids.ts'
 import { hasProcessGroups, signalTree, spawnCommand } from '../../../platform/process-trees.ts'
-import type { ObservedFault, Scenario } from '../../chaos/scenario.ts'
+import { faultsOfNode, type Scenario } from '../../chaos/scenario.ts'
 import { activeFaults } from '../../local-chaos/fault-injection.ts'
 import { processesOf } from '../../local-chaos/node-processes.ts'
 import { type ClusterState, requireState } from '../../local-cluster/cluster-state.ts'
 import { clusterVariables } from '../exec/cluster-variables.ts'
 
+/** The destination of the script's output. Standard output is reserved for the verdict. */
+type Output = 2 | 'ignore'
+
 /** The time in which an interrupted script can undo the faults that only it knows. */
 const graceMs = 5000
 const observationTimeoutMs = 500
 
-export function scenarioScript(command: readonly string[], initial: ClusterState, topic: string): Scenario {
+export function scenarioScript(
+  command: readonly string[],
+  initial: ClusterState,
+  topic: string,
+  output: Output = 2,
+): Scenario {
   let previous = initial
   /** The last response of each broker. A broker that does not respond still has its faults. */
   const injected = new Map<NodeId, readonly Fault[]>()
   return {
     play: async (signal) =>
-      runScript(command, { ...process.env, ...(await clusterVariables(initial)), SAMSA_CHAOS_TOPIC: topic }, signal),
+      runScript(
+        command,
+        { ...process.env, ...(await clusterVariables(initial)), SAMSA_CHAOS_TOPIC: topic },
+        output,
+        signal,
+      ),
     async observe() {
       const [before, state] = [previous, (previous = await requireState(initial.dir))]
       const processes = await processesOf(state)
       for (const [id, faults] of await activeFaults(state, observationTimeoutMs)) injected.set(id, faults)
-      return state.nodes.flatMap(({ id, pid }): readonly ObservedFault[] => {
-        const nodes = [id]
+      return state.nodes.flatMap(({ id, pid }) => {
         // A new pid reveals a restart between two observations.
-        if (processes.get(id) === 'gone' || before.nodes.some((node) => node.id === id && node.pid !== pid)) {
-          injected.delete(id)
-          return [{ kind: 'down', nodes, what: `node ${id} is down` }]
-        }
-        const faults = (injected.get(id) ?? []).map((fault) => ({
-          kind: fault.kind,
-          nodes,
-          what: `node ${id}: ${describeFault(fault)}`,
-        }))
-        return processes.get(id) === 'paused'
-          ? [...faults, { kind: 'pause', nodes, what: `node ${id} is paused` }]
-          : faults
+        const hasRestarted = before.nodes.some((node) => node.id === id && node.pid !== pid)
+        const process = hasRestarted ? 'gone' : processes.get(id)
+        if (process === 'gone') injected.delete(id)
+        return faultsOfNode(id, process, injected.get(id) ?? [])
       })
     },
   }
 }
 
-async function runScript(command: readonly string[], env: NodeJS.ProcessEnv, signal: AbortSignal): Promise<void> {
+async function runScript(
+  command: readonly string[],
+  env: NodeJS.ProcessEnv,
+  output: Output,
+  signal: AbortSignal,
+): Promise<void> {
   if (signal.aborted) return
-  // Standard output is reserved for the verdict.
-  const child = spawnCommand(command, { stdio: ['ignore', 2, 2], env, detached: hasProcessGroups })
+  const child = spawnCommand(command, { stdio: ['ignore', output, output], env, detached: hasProcessGroups })
   const kill = (): void => signalTree(child, 'SIGKILL')
   let timer: NodeJS.Timeout | undefined
   const interrupt = (): void => {

@@ -1,6 +1,6 @@
 /** Prints the verdict of a chaos run, as text or JSON. */
 import type { Anomaly } from '../../chaos/core/anomaly.ts'
-import { anomalyKinds } from '../../chaos/core/anomaly.ts'
+import { anomalyKinds, worstFirst } from '../../chaos/core/anomaly.ts'
 import { byKind } from '../../chaos/core/downtime.ts'
 import type { Verdict } from '../../chaos/core/history-checker.ts'
 import { linesAround } from '../../local-chaos/history-file.ts'
@@ -8,12 +8,15 @@ import { printMixedReport } from './mixed-report.ts'
 import { count, duration, plural } from '../../../common/quantities.ts'
 import { print, printJson, styled, table } from '../shared/output.ts'
 import { describeDurability } from '../../chaos/core/durability.ts'
+import { gapsOf, otherProblems, worstText } from '../../chaos/core/verdict-summary.ts'
 
 /** The location of the history, and the command that repeats the run. */
 export interface VerdictPlace {
   readonly history: string
   /** The command that repeats the run; undefined if it is unknown. */
   readonly repeat: string | undefined
+  /** The script with the faults of a failed run, and the commands that run and shrink it. */
+  readonly script?: { readonly path: string; readonly replay: string; readonly shrink: string } | undefined
 }
 
 /** The maximum number of anomalies that are printed with their history lines. */
@@ -21,7 +24,7 @@ const maxAnomalies = 10
 const maxLineLength = 220
 
 /** Prints a verdict as JSON. */
-export function printVerdictJson(verdict: Verdict, { history, repeat }: VerdictPlace): void {
+export function printVerdictJson(verdict: Verdict, { history, repeat, script }: VerdictPlace): void {
   const { passed, begun, ended, anomalies, anomalyCount, records, transactions, faults, longestMs } = verdict
   printJson({
     passed,
@@ -45,6 +48,9 @@ export function printVerdictJson(verdict: Verdict, { history, repeat }: VerdictP
     warnings: gapsOf(verdict),
     anomalyCount,
     anomalies,
+    worst: verdict.worst === undefined ? null : { ...verdict.worst.anomaly, fault: verdict.worst.fault?.id ?? null },
+    offsetCommits: verdict.offsetCommits,
+    adminCalls: verdict.adminCalls,
     records,
     transactions,
     ...(begun?.workload === 'mixed' ? { mixed: verdict.mixed } : {}),
@@ -65,6 +71,7 @@ export function printVerdictJson(verdict: Verdict, { history, repeat }: VerdictP
     })),
     history,
     repeat: repeat ?? null,
+    script: script ?? null,
   })
 }
 
@@ -73,8 +80,10 @@ function rounded(ms: number | undefined): number | null {
 }
 
 /** Prints a verdict as text. */
-export async function printVerdict(verdict: Verdict, { history, repeat }: VerdictPlace): Promise<void> {
+export async function printVerdict(verdict: Verdict, { history, repeat, script }: VerdictPlace): Promise<void> {
   const { faults, records, anomalies, anomalyCount, longestMs } = verdict
+  const worst = worstText(verdict)
+  if (worst !== undefined) print(styled(worst, 'red'))
   if (faults.length > 0) {
     const time = (ms: number | undefined): string => (ms === undefined ? '-' : duration(ms))
     const rows = byKind(faults).map((report) => [
@@ -90,9 +99,7 @@ export async function printVerdict(verdict: Verdict, { history, repeat }: Verdic
     )
   }
   printMixedReport(verdict.mixed)
-  const rankOf = ({ kind }: Anomaly): number => Object.keys(anomalyKinds).indexOf(kind)
-  const worstFirst = [...anomalies].sort((a, b) => rankOf(a) - rankOf(b))
-  for (const anomaly of worstFirst.slice(0, maxAnomalies)) await printAnomaly(anomaly, history)
+  for (const anomaly of worstFirst(anomalies).slice(0, maxAnomalies)) await printAnomaly(anomaly, history)
   const kept = anomalies.length < anomalyCount ? `${count(anomalies.length)} in total` : 'all'
   if (anomalyCount > maxAnomalies)
     print(`… and ${plural(anomalyCount - maxAnomalies, 'more anomaly', 'more anomalies')}; --json prints ${kept}.\n`)
@@ -121,43 +128,15 @@ export async function printVerdict(verdict: Verdict, { history, repeat }: Verdic
   for (const reason of otherProblems(verdict)) print(styled(reason, 'red'))
   print(`History: ${history}`)
   if (repeat !== undefined) print(`Repeat:  ${repeat}`)
+  if (script !== undefined) print(`Script:  ${script.replay}\nShrink:  ${script.shrink}`)
 }
 
 function printScope(verdict: Verdict): void {
-  const { begun } = verdict
+  const { begun, offsetCommits, adminCalls } = verdict
+  if (offsetCommits > 0) print(`${plural(offsetCommits, 'committed offset')} of consumer groups checked.`)
+  if (adminCalls > 0) print(`${plural(adminCalls, 'admin call')} checked for linearizability.`)
   if (begun !== undefined) print(`Tested:  acks=${begun.acks ?? 'all'}, ${describeDurability(begun)}`)
   for (const gap of gapsOf(verdict)) print(styled(gap, 'yellow'))
-}
-
-/** Describes the faults and settings that a run has not tested. */
-function gapsOf({ begun, faults }: Verdict): readonly string[] {
-  const { kinds = [], warnings = [] } = begun ?? {}
-  const missing = kinds.filter((kind) => !faults.some((fault) => fault.kind === kind))
-  if (missing.length > 0) return [`The run ended before it injected these faults: ${missing.join(', ')}.`, ...warnings]
-  return faults.length === 0 ? ['No fault was observed.', ...warnings] : warnings
-}
-
-/** Returns the reasons, apart from anomalies, why a run failed. */
-function otherProblems({ begun, ended }: Verdict): readonly string[] {
-  if (begun === undefined) return ['The history has no start event.']
-  if (ended === undefined)
-    return ['The history has no end event: the run was killed, and records lost near its end cannot be detected.']
-  const unread = ended.ends.flatMap((end, partition) => (end === null ? [partition] : []))
-  return [
-    ...(ended.scenarioFailure === undefined ? [] : [`The scenario failed: ${ended.scenarioFailure}.`]),
-    ...(ended.recovered
-      ? []
-      : ['Not recovered: after the last fault, some partitions did not become fully in sync and writable in time.']),
-    ...(unread.length === 0
-      ? []
-      : [`Could not read to the end of partition${unread.length === 1 ? '' : 's'} ${unread.join(', ')}.`]),
-    ...(ended.missedFaults === 0
-      ? []
-      : [`${plural(ended.missedFaults, 'fault')} could not be injected; the history shows why.`]),
-    ...(ended.crashes === 0
-      ? []
-      : [`Nodes crashed ${plural(ended.crashes, 'time')} without a fault; "samsa logs" shows why.`]),
-  ]
 }
 
 async function printAnomaly({ kind, what, lines }: Anomaly, history: string): Promise<void> {

@@ -5,6 +5,7 @@ import { constants, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { exit } from '../../common/failure.ts'
 import { logPath, olderLogPath, statePath } from '../../local-cluster/cluster-files.ts'
+import { withKafkaTiming } from '../../local-cluster/kafka-timing.ts'
 import { rejectReservedKeys } from '../../local-cluster/node-config.ts'
 import type { ClusterState } from '../../local-cluster/cluster-state.ts'
 import { systemRandom } from '../../../common/system-deps.ts'
@@ -29,7 +30,7 @@ export async function exec(command: readonly string[], flags: ExecFlags): Promis
   let ending: CommandEnding | undefined
   let keepsLogs = true
   try {
-    const state = await startTemporaryCluster(dir, flags)
+    const state = await startTemporaryCluster(dir, withKafkaTiming(flags))
     keepsLogs = false
     const outcome = await createTopics(state)
     if (outcome !== exit.ok) return outcome
@@ -39,6 +40,10 @@ export async function exec(command: readonly string[], flags: ExecFlags): Promis
     watchdog.watch()
     await faults?.report()
     keepsLogs = ending.code !== 0 && !ending.interrupted
+    if (keepsLogs && faults === undefined && flags.kafkaTiming !== true) {
+      const note = await (await import('./unplanned-failovers.ts')).unplannedFailoverNote(state)
+      if (note !== undefined) say(note)
+    }
   } finally {
     const state = await killNodes(dir)
     if (state !== undefined && keepsLogs) {
@@ -57,7 +62,7 @@ export async function exec(command: readonly string[], flags: ExecFlags): Promis
 
 /** Injects faults until `report` is called, which prints when each fault occurred. */
 async function startFaults(state: ClusterState, { faults = '', seed = systemRandom.below(1_000_000_000) }: ExecFlags) {
-  const { SuiteFaults } = await import('./suite-faults.ts')
+  const { settingsLines, SuiteFaults } = await import('./suite-faults.ts')
   const running = new SuiteFaults(state, nodeFaults(faults, state.nodes.length), seed)
   return {
     report: async (): Promise<void> => {
@@ -66,6 +71,7 @@ async function startFaults(state: ClusterState, { faults = '', seed = systemRand
         `samsa: faults while the command ran (--seed ${seed}):${lines.length === 0 ? ' none, the command finished too quickly' : ''}`,
       )
       for (const line of lines) say(line)
+      if (lines.length > 0) for (const line of await settingsLines(state)) say(line)
     },
   }
 }

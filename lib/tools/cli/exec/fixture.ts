@@ -9,6 +9,7 @@ import { clientConfigPath, logPath, olderLogPath, securityPath, statePath } from
 import { type ClusterState, requireState } from '../../local-cluster/cluster-state.ts'
 import { withDirectoryLock } from '../../local-cluster/directory-lock.ts'
 import { startNodes } from '../../local-cluster/launch.ts'
+import { withKafkaTiming } from '../../local-cluster/kafka-timing.ts'
 import { rejectReservedKeys } from '../../local-cluster/node-config.ts'
 import { waitUntilReady } from '../../local-cluster/readiness.ts'
 import { adminUser, appUser } from '../../local-cluster/security-files.ts'
@@ -33,7 +34,7 @@ export async function fixture(flags: FixtureFlags): Promise<number> {
   const dir = await mkdtemp(join(tmpdir(), 'samsa-fixture-'))
   const watchdog = new Watchdog(dir)
   try {
-    const initial = await startTemporaryCluster(dir, flags)
+    const initial = await startTemporaryCluster(dir, withKafkaTiming(flags))
     for (const path of credentialPaths(initial)) await cp(path, `${path}.initial`)
     if ((await createTopics(initial)) !== exit.ok) return exit.failed
     for (const [name, value] of Object.entries(await clusterVariables(initial))) print(`${name}=${value}`)

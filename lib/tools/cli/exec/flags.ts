@@ -1,5 +1,6 @@
 /** Declares the arguments and flags of `samsa exec`, and their parsed types. */
 import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
+import { kafkaTimingOption } from '../../local-cluster/kafka-timing.ts'
 import { configEntry } from '../shared/config-units.ts'
 import { integer } from '../../common/values.ts'
 import { seconds, variableNames } from '../shared/parsers.ts'
@@ -12,6 +13,7 @@ const declareTemporary = (program: CliCommand, name: string) =>
     .option('--nodes <count>', 'number of nodes (default: 1)', integer(1, 99))
     .option('--topics <file>', 'create these topics first, as "samsa topic apply FILE" does')
     .option('--set <key=value>', 'Kafka broker config to set on every node; can be repeated', configEntry)
+    .option(...kafkaTimingOption)
     .option(...hostOption)
     .option(...advertiseOption)
     .option('--secure', 'enable TLS and authentication; the credentials are in KAFKA_SASL_USERNAME and other variables')

@@ -7,17 +7,31 @@ import { chaosClient } from '../../chaos/clients.ts'
 import type { FaultEvent, HealedEvent } from '../../chaos/core/events.ts'
 import { drawSchedule, runDefaults } from '../../chaos/core/schedule.ts'
 import { FaultInjector } from '../../chaos/fault-injector.ts'
+import { describeTopics, weakTopicWarning } from '../../chaos/core/durability.ts'
+import { topicDurabilities } from '../../chaos/topic-durability.ts'
+import { queryNodes } from '../../local-cluster/node-client.ts'
 import { TopicWatch } from '../../chaos/topic-watch.ts'
-import { type ClusterState, requireState } from '../../local-cluster/cluster-state.ts'
-import { localClientDeps } from '../../local-cluster/node-client.ts'
-import { activeController } from '../../local-cluster/node-targets.ts'
-import { chaosActions } from '../../local-chaos/fault-injection.ts'
-import { processesOf } from '../../local-chaos/node-processes.ts'
+import type { ClusterState } from '../../local-cluster/cluster-state.ts'
+import { localRunDeps } from '../../local-chaos/run-deps.ts'
 import { say } from '../shared/output.ts'
 import type { FaultKind } from '../../../common/fault-table.ts'
 
 /** The length of the fault schedule. No test suite is expected to run longer. */
 const longestMs = 3_600_000
+
+const describeMs = 5000
+
+/** Describes the replication settings of the topics that the command has left. */
+export async function settingsLines({ nodes }: ClusterState): Promise<readonly string[]> {
+  try {
+    const topics = await queryNodes(nodes, describeMs, (cluster) => topicDurabilities(cluster, null, describeMs))
+    const warning = weakTopicWarning(topics, nodes.filter(({ port }) => port !== null).length)
+    const tested = `  tested: ${describeTopics(topics) || 'no topic is left'}; the acks of the clients were not checked`
+    return warning === undefined ? [tested] : [tested, `  ${warning}`]
+  } catch (error) {
+    return [`  the settings of the topics are unknown: ${messageOf(error)}`]
+  }
+}
 
 /** Injects faults from construction until `end` is called. */
 export class SuiteFaults {
@@ -32,18 +46,11 @@ export class SuiteFaults {
 
   constructor(state: ClusterState, kinds: readonly FaultKind[], seed: number) {
     this.#kinds = kinds
-    const client = localClientDeps(state.dir)
+    const deps = localRunDeps(state, say)
     const brokers = state.nodes.flatMap(({ id, host, port }) => (port === null ? [] : [{ id, host, port }]))
-    this.#client = chaosClient(brokers, client)
+    this.#client = chaosClient(brokers, deps.client)
     const now = (): number => Math.round(performance.now() - this.#startedAt)
     this.#watch = new TopicWatch(this.#client, null, now)
-    const deps = {
-      client,
-      actions: chaosActions(state.dir, 30_000, say),
-      controller: () => activeController(state, 1500).catch(() => undefined),
-      processes: async () => processesOf(await requireState(state.dir)),
-      append: () => undefined,
-    }
     const cluster = {
       nodes: state.nodes.map(({ id }) => id),
       brokers: brokers.map(({ id }) => id),

@@ -1,6 +1,7 @@
 /** Starts and removes the cluster of `samsa exec`, which uses a temporary directory and free ports. */
 import { treatAsTemporary } from '../../../platform/durable-files.ts'
-import { readdir, rm } from 'node:fs/promises'
+import { mkdtemp, readdir, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { exit, usageFailure } from '../../common/failure.ts'
 import { type ClusterState, readState } from '../../local-cluster/cluster-state.ts'
@@ -13,10 +14,12 @@ import { testSettings, validateConfigs } from '../../local-cluster/node-config.t
 import { tryListen } from '../../local-cluster/port-search.ts'
 import { advertisedName, checkAddresses, withAdvertisedPorts } from '../../local-cluster/advertised-listeners.ts'
 import { portsOf } from '../../local-cluster/port-reservations.ts'
+import { Watchdog } from './watchdog.ts'
 
 /** Options of the temporary cluster. */
 export interface TemporaryClusterFlags {
   readonly nodes?: number
+  readonly controllers?: number
   /** The name of a saved cluster. */
   readonly from?: string
   readonly set?: readonly (readonly [string, string])[]
@@ -60,6 +63,23 @@ export async function startTemporaryCluster(dir: string, flags: TemporaryCluster
   }
 }
 
+/** Calls `use` with a new cluster, which is removed afterwards, even if this process is killed. */
+export async function withTemporaryCluster<T>(
+  name: string,
+  flags: TemporaryClusterFlags,
+  use: (state: ClusterState, watchdog: Watchdog) => Promise<T>,
+): Promise<T> {
+  const dir = await mkdtemp(join(tmpdir(), `samsa-${name}-`))
+  const watchdog = new Watchdog(dir)
+  try {
+    return await use(await startTemporaryCluster(dir, flags), watchdog)
+  } finally {
+    await killNodes(dir)
+    await rm(dir, removal)
+    watchdog.dismiss()
+  }
+}
+
 /** Reads the file of `--topics`, and returns a function that creates its topics and returns an exit code. */
 export async function topicCreator(
   file: string | undefined,
@@ -72,7 +92,7 @@ export async function topicCreator(
 
 function emptyCluster(
   dir: string,
-  { nodes = 1, set = [], secure, host, advertise }: TemporaryClusterFlags,
+  { nodes = 1, controllers, set = [], secure, host, advertise }: TemporaryClusterFlags,
 ): Promise<ClusterState> {
   return newCluster(dir, {
     dir,
@@ -81,6 +101,7 @@ function emptyCluster(
     advertise,
     port: 0,
     set: [...testSettings, ...set],
+    ...(controllers !== undefined && { controllers }),
     ...(secure && { secure }),
   })
 }

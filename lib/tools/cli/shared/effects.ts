@@ -50,7 +50,7 @@ export const effects: Readonly<Record<string, Rule<Effect>>> = {
   ...reads('backup', 'create', 'list', 'verify'),
   ...destroys('backup', 'prune'),
   ...changes('cert', 'renew'),
-  ...reads('chaos', 'check'),
+  ...reads('chaos', 'check', 'shrink'),
   ...changes(
     'chaos',
     'run',

@@ -1,5 +1,6 @@
 /** Declares the arguments and flags of `samsa up`, and their parsed types. */
 import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
+import { kafkaTimingOption } from '../../local-cluster/kafka-timing.ts'
 import { configEntry } from '../shared/config-units.ts'
 import { newClusterDir } from '../../local-cluster/cluster-files.ts'
 import { integer } from '../../common/values.ts'
@@ -31,6 +32,7 @@ export const declareUp = (program: CliCommand) =>
     .option('--secure', 'enable TLS and authentication, with the users "admin" for samsa and "app" for applications')
     .option('--reset-admin', 'give the user "admin" of a stopped secure cluster a new password, without the old one')
     .option('--set <key=value>', 'Kafka broker config to set on every node; can be repeated', configEntry)
+    .option(...kafkaTimingOption)
     .option('--topics <file>', 'create and change topics as "samsa topic apply FILE" does, when the nodes are ready')
     .option('--from <name>', 'start a copy of a cluster saved with "samsa save"')
     .option('--timeout <seconds>', 'how long to wait until all nodes are ready', seconds, 30)

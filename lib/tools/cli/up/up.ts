@@ -35,11 +35,13 @@ import { exitWithSignal } from '../../../platform/signals.ts'
 import { printInterrupted, printNextSteps, showCluster } from './format.ts'
 import { discardFailedSettings, type Start } from './failed-settings.ts'
 import { reportParentCluster, reportRunningNodes, reportOtherTarget, reportUnboundAddress } from './surroundings.ts'
+import { withKafkaTiming } from '../../local-cluster/kafka-timing.ts'
 import { flushPath } from '../../../platform/durable-files.ts'
 import { rememberLocalCluster } from '../target/local-folders.ts'
 
 /** Starts the nodes that are not running, waits until all are ready, and shows the cluster. */
-export async function up(flags: UpFlags): Promise<number> {
+export async function up(given: UpFlags): Promise<number> {
+  const flags = withKafkaTiming(given)
   if (flags.controllers !== undefined && flags.controllers % 2 === 0) {
     throw usageFailure(
       `${flags.controllers} controllers tolerate no more failures than ${flags.controllers - 1}.`,

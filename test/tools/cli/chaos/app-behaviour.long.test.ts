@@ -33,10 +33,10 @@ const copy = async (outputsOf) => {
 async function check(name: string, program: string, options: readonly string[]) {
   const file = join(folder, `${name}.cjs`)
   await writeFile(file, `${preamble}\nconst main = async () => {${program}}\nmain()`)
-  const words =
-    'chaos app --in orders --nodes 1 --partitions 2 --seconds 8 --rate 20 --start 90 --seed 1 --faults app-kill'
+  const words = 'chaos app --in orders --nodes 1 --partitions 2 --seconds 8 --rate 20 --start 90 --seed 1'
+  const faults = options.includes('--only') ? [] : ['--faults', 'app-kill']
   const env = { SAMSA_DIR: join(folder, name), TMPDIR: folder, NO_COLOR: '1' }
-  return samsa([...words.split(' '), ...options, '--', process.execPath, file], { env })
+  return samsa([...words.split(' '), ...faults, ...options, '--', process.execPath, file], { env })
 }
 
 t.test('an application that filters, writes to two topics and generates its own ids passes', async (t) => {
@@ -97,6 +97,24 @@ t.test('an application that commits its records before it flushes a batch fails'
     },
   )
 })
+
+for (const [reaction, onError, code, stdout] of [
+  ['ignores', 'undefined', 1, /RED {2}Missing output[^]*before-produce:reject[^]*A send failed/],
+  ['exits', 'process.exit(1)', 0, /the application exited, .*\n +Tested: acks=all, 1 replica, min.insync.replicas=1/],
+  ['stops', 'new Promise(() => setInterval(() => {}, 1000))', 0, /the application stopped sending/],
+  ['reroutes', "deadLetters.send('failed', { value })", 0, /the application wrote records to another topic/],
+])
+  t.test(`after a permanent send error, recognizes an application that ${reaction}`, async (t) => {
+    const program = `
+      const [producer, deadLetters] = [1, 2].map(() => new Producer({ bootstrapServers, value: json() }))
+      const consumer = consume('relay', 'orders')
+      for await (const batch of consumer.batches()) {
+        await Promise.all(batch.records.map(({ value }) => producer.send('invoices', { value }).catch(() => ${onError})))
+        await consumer.commit(batch)
+      }`
+    const options = '--out invoices,failed --expect at-least-once --only before-produce:reject --seconds 1'
+    assertMatch(t, await check(reaction, program, options.split(' ')), { code, stdout })
+  })
 
 t.test('a consumer that starts at the end has lost records, and is not reported as stuck', async (t) => {
   const program = `

@@ -4,10 +4,11 @@ import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import t from 'tap'
 import { assertMatch } from '../../../support/assertions.ts'
-import { removeFolder, samsa, temporaryFolder } from '../../../support/node-process.ts'
+import { program, removeFolder, samsa, temporaryFolder } from '../../../support/node-process.ts'
 
 const folder = await temporaryFolder()
 t.teardown(() => removeFolder(folder))
+const command = `"${process.execPath}" "${program}"`
 const env = { SAMSA_DIR: join(folder, 'samsa'), TMPDIR: folder, NO_COLOR: '1' }
 
 /**
@@ -109,12 +110,35 @@ t.test('on a running cluster, chaos app needs its topics, and faults affect its 
 
 t.test('exec --faults injects faults while the command runs, and lists them', async (t) => {
   const isPaused = 'ps -A -ww -o stat=,args= | grep -q "^T.*$TMPDIR"'
-  const script = `until ${isPaused}; do sleep 0.1; done; while ${isPaused}; do sleep 0.1; done; exit 7`
+  const script = `${command} topic create orders -c unclean.leader.election.enable=true; until ${isPaused}; do sleep 0.1; done; while ${isPaused}; do sleep 0.1; done; exit 7`
   const ran = await samsa(['exec', '--faults', 'pause', '--seed', '1', '--', 'sh', '-c', script], { env })
   assertMatch(t, ran, {
     code: 7,
-    stderr: /faults while the command ran \(--seed 1\):\n +\d+\.\d s to .*: pause node 1/,
+    stderr:
+      /faults while the command ran \(--seed 1\):\n +\d+\.\d s to .*: pause node 1[^]*\n {2}tested: 1 replica, .*\n {2}Topic "orders" can lose/,
   })
+})
+
+t.test('exec --faults names a fault that it could not inject', async (t) => {
+  // The pause comes second, so its start shows that the first injection has been given up.
+  const script = 'until ps -A -ww -o stat=,args= | grep -q "^T.*$TMPDIR"; do sleep 0.1; done'
+  const words = 'exec --faults disk-full,pause --seed 13 --set chaos.enabled=false -- sh -c'.split(' ')
+  assertMatch(t, await samsa([...words, script], { env }), {
+    stderr: /fault 1 \(disk-full\) failed: [^]*not injected: disk-full/,
+  })
+})
+
+t.test('exec names --kafka-timing only after a failover that no command has injected', async (t) => {
+  const failAfter = (pause: string) => {
+    const script = `${pause} || exit 2; until grep -q sessionTimeout "$SAMSA_DIR"/*.log; do sleep 0.1; done; exit 1`
+    return samsa(['exec', '--nodes', '3', '--', 'sh', '-c', script], { env })
+  }
+  const [stalled, injected] = await Promise.all([
+    failAfter(`kill -STOP $(grep -o '"pid": *[0-9]*' "$SAMSA_DIR/cluster.json" | tail -1 | tr -dc 0-9)`),
+    failAfter(`${command} chaos pause 3`),
+  ])
+  assertMatch(t, stalled, { code: 1, stderr: /failed over because node.* 3 responded too slowly.*\n.*--kafka-timing/ })
+  assertMatch(t, injected, { code: 1, stderr: /^samsa: the logs of the nodes are kept/ })
 })
 
 async function leftBehind(): Promise<readonly string[]> {

@@ -1,8 +1,8 @@
 /** Runs docs/test/scenarios.md, and tests the selectors and repairs that scenarios use. */
-import { readFile, writeFile } from 'node:fs/promises'
+import { appendFile, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
-import { assertMatch } from '../../../support/assertions.ts'
+import { assertMatch, between } from '../../../support/assertions.ts'
 import { runChild, startChild } from '../../../support/children.ts'
 import { program, removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 import { until } from '../../../support/waiting.ts'
@@ -54,6 +54,28 @@ t.test('the scenarios of the manual have their verdicts', async (t) => {
     if (result.code !== expected.code) t.comment(result.stderr + result.stdout)
     assertMatch(t, result, expected, command)
   }
+})
+
+t.test('the workload "engine" checks offsets and admin calls, and so does a check of its history', async (t) => {
+  const verdict = await json('chaos run --workload engine --rate 100 --recovery 120 --faults kill --seconds 3 --seed 1')
+  const { offsetCommits, adminCalls, history } = verdict
+  assertMatch(t, verdict, { passed: true, offsetCommits: between(1, Infinity), adminCalls: between(1, Infinity) })
+  assertMatch(t, await json(`chaos check ${history}`), { passed: true, offsetCommits, adminCalls })
+})
+
+t.test('a failed run saves a script, which shrinks to the fault that loses records', async (t) => {
+  const { worst, script } = await json(
+    'chaos run --acks 1 --partitions 3 --rate 200 --faults isolate --hold 6s --seconds 8 --seed 4',
+  )
+  assertMatch(t, worst, { kind: 'lost', fault: 1 })
+  await appendFile(script.path, 'samsa chaos skew 1 +1s --for 1s\n')
+  assertMatch(t, await json(`${script.shrink.replace('samsa ', '')} --runs 1`), {
+    originalFaults: 2,
+    faults: [/^samsa chaos isolate "leader:.* --for 6000ms/],
+    runs: 1,
+    failures: 1,
+    isComplete: true,
+  })
 })
 
 t.test('a repair by role reaches the node that has received the fault', async (t) => {

@@ -47,6 +47,7 @@ const actions = {
   rebalance: { needs: ['rebalance'], text: 'the members were removed from their group' },
   stop: { needs: ['app-stop'], text: 'the application was asked to stop' },
   outage: { needs: ['request-error'], text: 'the brokers kept returning a retriable error' },
+  reject: { needs: ['request-error'], text: 'the brokers returned a permanent error' },
   abort: { needs: ['request-error'], text: 'the broker failed the transaction' },
   failover: { needs: ['isolate', 'kill'], text: 'the leader was isolated, and then killed,' },
 } as const satisfies Readonly<Record<string, { readonly needs: readonly TestedKind[]; readonly text: string }>>
@@ -85,6 +86,9 @@ export type ClientPoint = keyof typeof clientPoints
 /** The point that writes a record that the application cannot parse. */
 export const poisonPoint = 'input:poison'
 
+/** The point at which a send fails permanently. */
+export const rejectPoint = 'before-produce:reject'
+
 /** A moment in the work of an application, and the fault that is injected there. */
 export type CrashPoint = RequestPoint | BatchPoint | CallPoint | ClientPoint | typeof poisonPoint
 
@@ -121,15 +125,16 @@ const foremost = {
     'before-end-txn:kill',
     poisonPoint,
   ],
-  slow: ['before-produce:outage', 'before-produce:failover'],
+  slow: ['before-produce:outage', 'before-produce:failover', rejectPoint],
   timed: ['mid-batch:stop', 'clients:silence', 'clients:slow', 'clients:refuse'],
   last: ['before-produce:rebalance', 'before-end-txn:rebalance', 'before-offset-commit:rebalance', 'mid-batch:kill'],
 } as const satisfies Readonly<Record<string, readonly CrashPoint[]>>
 
-/** The points at Kafka requests. `stop`, `outage`, `abort` and `failover` exist only before a batch is stored. */
+/** The points at Kafka requests. Actions that are not common exist only before a batch is stored. */
 export const requestPoints: readonly RequestPoint[] = [
   ...breakpoints.flatMap((at) => commonActions.map((action) => `${at}:${action}` as const)),
   ...(['abort', 'failover', 'outage', 'stop'] as const).map((action) => `before-produce:${action}` as const),
+  rejectPoint,
 ]
 
 /** Returns whether a string is the name of a crash point at a Kafka request. */
@@ -216,7 +221,10 @@ export function planCrashPoints(
     ...Object.keys(calls).flatMap(slowCallPoints),
     ...foremost.timed,
     ...foremost.last,
-    ...new SeededRandom(seed).shuffled(requestPoints).sort((a, b) => cost(a) - cost(b)),
+    // A longer list would change the order for every released seed.
+    ...new SeededRandom(seed)
+      .shuffled(requestPoints.filter((point) => point !== rejectPoint))
+      .sort((a, b) => cost(a) - cost(b)),
   ])
   return [...ordered].filter((point) => {
     if (isRequestPoint(point)) {

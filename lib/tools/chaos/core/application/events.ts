@@ -3,6 +3,7 @@
  * other runs. Times are milliseconds since the start of the run.
  */
 import type { Millis, NodeId, Offset, Timestamp } from '../../../../common/ids.ts'
+import type { TopicDurability } from '../durability.ts'
 import { integerFrom, isNumber, isText, isTruth, listOf, objectOf, parseShaped, type Shape } from '../event-shape.ts'
 import { type FaultEvent, faultShapes, type HealedEvent, type TroubleEvent } from '../events.ts'
 
@@ -198,6 +199,23 @@ export interface PointEvent {
   readonly isReached: boolean
 }
 
+/** The application's reaction to a send that failed permanently, or `none` for a fault that had no effect. */
+export interface EffectEvent {
+  readonly e: 'effect'
+  readonly t: Millis
+  readonly point: string
+  readonly effect: 'exited' | 'stopped' | 'continued' | 'none'
+}
+
+/** The settings of the application's topics. */
+export interface SettingsEvent {
+  readonly e: 'settings'
+  readonly brokers: number
+  readonly topics: readonly TopicDurability[]
+  /** The crash points that the user has excluded. */
+  readonly skipped: readonly string[]
+}
+
 /** The reason why the run stopped waiting for results. */
 export type Ending = 'idle' | 'stuck' | 'interrupted'
 
@@ -248,6 +266,8 @@ export type ApplicationRunEvent =
   | DeliveredEvent
   | GapEvent
   | PointEvent
+  | EffectEvent
+  | SettingsEvent
   | FaultEvent
   | HealedEvent
   | TroubleEvent
@@ -324,6 +344,12 @@ const shapes: Readonly<Record<ApplicationRunEvent['e'], Shape>> = {
   delivered: { t: isNumber, ...position, count: integerFrom(1, 2 ** 53) },
   gap: { t: isNumber },
   point: { t: isNumber, point: isText, isReached: isTruth },
+  effect: { t: isNumber, point: isText, effect: isText },
+  settings: {
+    brokers: integerFrom(1),
+    topics: listOf(objectOf({ name: isText, replicationFactor: isNumber, minInsyncReplicas: isNumber })),
+    skipped: listOf(isText),
+  },
   ...faultShapes,
   judged: {
     t: isNumber,

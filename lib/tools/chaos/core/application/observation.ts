@@ -7,6 +7,7 @@ import type {
   CommitEvent,
   ComparedEvent,
   DeliveredEvent,
+  EffectEvent,
   GoneEvent,
   InputEvent,
   JudgedEvent,
@@ -14,6 +15,7 @@ import type {
   PointEvent,
   ProcessEvent,
   ResultEvent,
+  SettingsEvent,
   StepEvent,
 } from './events.ts'
 
@@ -84,6 +86,8 @@ export class Observation {
   /** The commits of all groups, by partition. */
   readonly commits = new Map<string, CommitEvent[]>()
   readonly steps: StepEvent[] = []
+  settings: SettingsEvent | undefined
+  readonly effects: EffectEvent[] = []
   readonly points: PointEvent[] = []
   /** The deliveries of input records, by partition. */
   readonly deliveries = new Map<string, DeliveredEvent[]>()
@@ -128,6 +132,11 @@ export class Observation {
         return void this.steps.push(event)
       case 'point':
         return void this.points.push(event)
+      case 'effect':
+        return void this.effects.push(event)
+      case 'settings':
+        this.settings = event
+        return
       case 'delivered':
         return addTo(this.deliveries, placeName(event), event)
       case 'gap':

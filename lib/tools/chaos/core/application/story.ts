@@ -72,7 +72,7 @@ export function nodeFaultsDuring(seen: Observation, from: Millis, to: Millis): r
 export function sendFaultsDuring(seen: Observation, from: Millis, to: Millis): readonly SeenFault[] {
   const atProduce = seen.faults.filter(
     ({ t, healedAt, kind }) =>
-      /^clients:|-produce:(drop|error|outage|abort|failover)$/.test(kind) && t <= to && healedAt >= from,
+      /^clients:|-produce:(drop|error|outage|abort|failover|reject)$/.test(kind) && t <= to && healedAt >= from,
   )
   return [...nodeFaultsDuring(seen, from, to), ...atProduce].sort(byTime)
 }

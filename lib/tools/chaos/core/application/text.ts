@@ -5,6 +5,7 @@ import { actionOf, isCrashPoint, isRequestPoint, momentOf, requestPoints } from 
 import type { JudgedEvent } from './events.ts'
 import { commandDestination } from './observation.ts'
 import { pairRows, type StateFinding } from './state.ts'
+import { scopeLines } from './tested-scope.ts'
 import type { ApplicationVerdict, Finding } from './verdict.ts'
 
 /** The maximum number of findings that are printed. */
@@ -80,7 +81,12 @@ export function findingLines(verdict: ApplicationVerdict, judged: JudgedEvent | 
     crashes > 0 && `The run failed because of the cluster: ${plural(crashes, 'node')} exited unexpectedly.`,
     missedFaults > 0 && `The run is incomplete, because ${plural(missedFaults, 'fault')} could not be injected.`,
   ]
-  return [...problems, ...warningLines(verdict), ...notes.filter((note) => note !== false)]
+  return [
+    ...problems,
+    ...warningLines(verdict),
+    ...verdict.tested.warnings.map((text) => `WARNING  ${text}`),
+    ...notes.filter((note) => note !== false),
+  ]
 }
 
 function stateLines({ state, begun, ending }: ApplicationVerdict): readonly string[] {
@@ -136,7 +142,7 @@ function faultLines({ fault }: Pick<Finding, 'fault'>): readonly string[] {
 
 /** Lists the crash points that a run has not tried. Those that it has tried are listed for `all`, and else counted. */
 export function coverageLines(
-  { crashPoints: { tried, unreached, untried }, begun }: ApplicationVerdict,
+  { crashPoints: { tried, unreached, untried }, begun, tested }: ApplicationVerdict,
   listed: 'all' | 'gaps',
 ): readonly string[] {
   const total = tried.length + unreached.length + untried.length
@@ -148,7 +154,12 @@ export function coverageLines(
     ...(listed === 'all' || tried.length === 0
       ? section(`Crash points tried (${tried.length} of ${total}):`, tried)
       : [`Crash points tried (${tried.length} of ${total}); --verbose lists them.`]),
-    ...section('Not reached, because the application did not take the step:', unreached),
+    ...section(
+      'Not reached, because the application did not take the step:',
+      unreached.filter((point) => !tested.ineffective.includes(point)),
+    ),
+    ...section('Not counted, because the fault had no effect:', tested.ineffective),
+    ...section('Left out with --skip:', tested.skipped),
     ...section(
       `Not reached in time; ${begun?.isExhaustive === true ? 'lower --rate, or raise --recovery or --seconds' : 'omit --seconds to try them all'}:`,
       untried,
@@ -159,6 +170,7 @@ export function coverageLines(
     ...(begun?.hasCommand === true && begun.stateOption === undefined
       ? ['The lines of --result were only counted. Use --state to check their values too.']
       : []),
+    ...scopeLines(tested),
   ].map((line) => `     ${line}`)
 }
 

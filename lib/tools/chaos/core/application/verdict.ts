@@ -20,6 +20,7 @@ import { type Observation, placeName, recordName, type SeenFault } from './obser
 import { firstUnprocessed, partitionHistories } from './partition-history.ts'
 import { findWrongState, type StateFinding } from './state.ts'
 import { type Moment, storyOf } from './story.ts'
+import { ineffectivePoints, type TestedScope, testedScope } from './tested-scope.ts'
 import { findLossWindow, type LossWindow } from './windows.ts'
 
 /** The ways in which the results of a record can be wrong. */
@@ -48,7 +49,7 @@ export interface Finding {
 /** The crash points of a run. */
 export interface Coverage {
   readonly tried: readonly string[]
-  /** The crash points that the application did not reach before the timeout. */
+  /** The crash points that the application did not reach before the timeout, or whose fault had no effect. */
   readonly unreached: readonly string[]
   /** The run had no time left for these points. */
   readonly untried: readonly string[]
@@ -74,6 +75,7 @@ export interface ApplicationVerdict {
   /** The longest time between two results, or before the first one. */
   readonly longestPauseMs: Millis
   readonly crashPoints: Coverage
+  readonly tested: TestedScope
   /** A window in which a crash could lose output, unless output was really lost. It does not fail the run. */
   readonly lossWindow: LossWindow | null
 }
@@ -112,12 +114,15 @@ export function judge(seen: Observation): ApplicationVerdict {
     faultsMs: Math.round((seen.faults.at(-1)?.t ?? 0) - (seen.faults[0]?.t ?? 0)),
     longestPauseMs: longestPause(seen),
     crashPoints,
+    tested: testedScope(seen, rerouted),
     lossWindow: problems.some(({ kind }) => kind === 'missing') ? null : (findLossWindow(seen) ?? null),
   }
 }
 
-function coverageOf({ begun, points, steps }: Observation): Coverage {
+function coverageOf(seen: Observation): Coverage {
+  const { begun, points, steps } = seen
   const outcomeOf = (name: string): keyof Coverage => {
+    if (ineffectivePoints(seen).includes(name)) return 'unreached'
     if (points.some(({ point, isReached }) => point === name && isReached)) return 'tried'
     // A run skips the other actions at a breakpoint that the application has not reached.
     const isMissed = points.some(({ point, isReached }) => !isReached && momentOf(point) === momentOf(name))

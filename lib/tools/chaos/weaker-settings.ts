@@ -1,10 +1,10 @@
 /** Compares the settings that a run tests with the settings that the cluster's applications get. */
-import { describeTopicsConfigs } from '../../../client/admin/configs.ts'
-import { newTopicDefaults } from '../../../client/admin/topics.ts'
-import type { Cluster } from '../../../client/cluster.ts'
-import { plural } from '../../../common/quantities.ts'
-import { describeDurability, durabilityConfigs, durabilityOf, isWeaker } from '../../chaos/core/durability.ts'
-import { type RunOptions, topicConfigsOf } from '../../chaos/run.ts'
+import { newTopicDefaults } from '../../client/admin/topics.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { plural } from '../../common/quantities.ts'
+import { describeDurability, durabilityOf, isWeaker } from './core/durability.ts'
+import { type RunOptions, topicConfigsOf } from './run.ts'
+import { topicDurabilities } from './topic-durability.ts'
 
 /** Failed runs leave such topics behind. */
 const topicOfRun = /^chaos-\d+-/
@@ -18,20 +18,8 @@ export async function compareSettings(
   const defaults = await newTopicDefaults(cluster, options.topic, timeoutMs)
   const own = Object.entries(topicConfigsOf(options)).map(([name, value]) => ({ name, value }))
   const tested = durabilityOf(options.replicas, [...own, ...defaults.configs])
-  const { topics: all } = await cluster.retry(timeoutMs, () => cluster.metadata(null))
-  const topics = all.filter(({ name, internal }) => !internal && !topicOfRun.test(name))
-  const configs = await describeTopicsConfigs(
-    cluster,
-    topics.map(({ name }) => name),
-    Object.values(durabilityConfigs),
-    timeoutMs,
-  )
-  const [first, ...others] = topics
-    .map(({ name, partitions }) => {
-      const replicas = partitions.reduce((least, partition) => Math.min(least, partition.replicas.length), Infinity)
-      return { name, ...durabilityOf(replicas, configs.get(name) ?? []) }
-    })
-    .filter((topic) => isWeaker(topic, tested))
+  const topics = await topicDurabilities(cluster, null, timeoutMs)
+  const [first, ...others] = topics.filter((topic) => !topicOfRun.test(topic.name) && isWeaker(topic, tested))
   const warnings: string[] = []
   const ofNewTopics = durabilityOf(defaults.replicas, defaults.configs)
   if (isWeaker(ofNewTopics, tested))

@@ -1,0 +1,29 @@
+/** The types of the jobs that run next to the producers and readers of a run. */
+import type { Cluster } from '../../../client/cluster.ts'
+import type { Clock } from '../../../common/deps.ts'
+import type { Millis, NodeId, Offset } from '../../../common/ids.ts'
+import type { RunPace } from '../pace.ts'
+import type { Recorder } from '../recorder.ts'
+
+export interface JobContext {
+  readonly topic: string
+  readonly partitions: number
+  readonly replicas: number
+  readonly brokers: readonly { readonly id: NodeId }[]
+  readonly recoveryMs: Millis
+  readonly recorder: Recorder
+  readonly clock: Clock
+  readonly pace: RunPace
+  /** Opens a client, which the run closes. */
+  readonly newClient: () => Cluster
+}
+
+/** A job, which starts on construction. */
+export interface Job {
+  /** Whether the job has done work that a fault could destroy. */
+  readonly hasStarted: boolean
+  /** Makes the final checks on the healed cluster, and removes the job's resources. Rejects if that is not possible. */
+  finish(ends: readonly (Offset | undefined)[]): Promise<void>
+  /** Ends the job without any further check. */
+  stop(): Promise<void>
+}

@@ -1,0 +1,129 @@
+/** `samsa chaos shrink`: removes faults from a failing script, and measures how often the result fails. */
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { duration, plural } from '../../../common/quantities.ts'
+import { writeDurably } from '../../../platform/durable-files.ts'
+import { quoteForShell } from '../../../platform/shell.ts'
+import { terminationSignals } from '../../../platform/signals.ts'
+import { faultLines, suspectMark } from '../../chaos/core/fault-script.ts'
+import type { Verdict } from '../../chaos/core/history-checker.ts'
+import { smallerSets } from '../../chaos/core/shrinking.ts'
+import { ChaosRun } from '../../chaos/run.ts'
+import { exit, Failure, readFailure, usageFailure } from '../../common/failure.ts'
+import { localRunDeps } from '../../local-chaos/run-deps.ts'
+import { type ClusterState, requireState } from '../../local-cluster/cluster-state.ts'
+import { requireCommand } from '../exec/command-process.ts'
+import { type TemporaryClusterFlags, withTemporaryCluster } from '../exec/temporary-cluster.ts'
+import { print, printJson, say } from '../shared/output.ts'
+import type { ShrinkFlags } from './flags.ts'
+import { loadOptions, scenarioLine } from './load-options.ts'
+import { scenarioScript } from './scenario-script.ts'
+
+/** The share of the budget for the search. The rest is reserved for repeating the result. */
+const searchShare = 0.75
+
+type Outcome = 'failed' | 'did not fail' | 'the script exited with an error' | 'stopped early'
+
+/** Runs the script with only the faults in these lines. */
+type Trial = (kept: readonly number[], signal: AbortSignal) => Promise<Outcome>
+
+export async function chaosShrink(path: string, flags: ShrinkFlags): Promise<number> {
+  const text = await readFile(path, 'utf8').catch((error: unknown) => {
+    throw readFailure(path, error)
+  })
+  const lines = text.split('\n')
+  const all = faultLines(lines)
+  if (all.length === 0)
+    throw usageFailure(`${path} has no fault to remove.`, 'Start the line of each fault with "samsa chaos".')
+  requireCommand(['sh'])
+  const cluster = similarCluster(await requireState(flags.dir))
+  const scriptOf = (kept: readonly number[]): string =>
+    lines.filter((_, index) => kept.includes(index) || !all.includes(index)).join('\n')
+  const startedAt = performance.now()
+  const trial: Trial = async (kept, signal) => {
+    const outcome = outcomeOf(await runScript(scriptOf(kept), cluster, flags, signal), flags)
+    const subject = `${kept.length === 1 ? 'line' : 'lines'} ${kept.map((index) => index + 1).join(', ')}`
+    if (flags.json !== true) say(`${duration(performance.now() - startedAt).padStart(8)}  ${subject}: ${outcome}`)
+    return outcome
+  }
+  if (flags.json !== true) say(`Shrinking ${plural(all.length, 'fault')}. Ctrl-C saves the best script so far.`)
+  const suspect = all.find((index) => lines[index]?.endsWith(suspectMark))
+  const { kept, runs, failures, isComplete } = await shrink(all, suspect, trial, flags)
+  if (kept === all && failures === 0)
+    throw new Failure(exit.failed, `the failure of ${path} was not reproduced.`, {
+      advice: `Raise --budget, or check that this command fails: ${scenarioLine(['sh', path], flags)}`,
+    })
+  const script = `${path.replace(/\.sh$/, '')}.min.sh`
+  await writeDurably(script, scriptOf(kept), 0o777)
+  const [faults, repeat] = [kept.map((index) => lines[index]), scenarioLine(['sh', script], flags)]
+  if (flags.json === true) printJson({ script, originalFaults: all.length, faults, runs, failures, isComplete, repeat })
+  else {
+    print(`Kept ${kept.length} of ${plural(all.length, 'fault')}${isComplete ? '' : ', but the search was cut short'}:`)
+    for (const fault of faults) print(`  ${fault}`)
+    print(`The script failed in ${failures} of ${plural(runs, 'further run')}.\nRepeat:  ${repeat}`)
+  }
+  return exit.ok
+}
+
+async function shrink(all: readonly number[], suspect: number | undefined, trial: Trial, flags: ShrinkFlags) {
+  const stop = new AbortController()
+  const endSearch = new AbortController()
+  const interrupt = (): void => [stop, endSearch].forEach((controller) => controller.abort())
+  const budgetMs = Math.min(flags.budget * 1000, 2 ** 31 - 1)
+  const timers = [setTimeout(() => endSearch.abort(), searchShare * budgetMs), setTimeout(interrupt, budgetMs)]
+  for (const name of terminationSignals) process.once(name, interrupt)
+  try {
+    let [kept, runs, failures] = [all, 0, 0]
+    const search = smallerSets(all, suspect)
+    let step = search.next()
+    while (step.done !== true && !endSearch.signal.aborted) {
+      const outcome = await trial(step.value, endSearch.signal)
+      if (outcome === 'failed') kept = step.value
+      if (outcome !== 'stopped early') step = search.next(outcome === 'failed')
+    }
+    // The run that has selected the result does not count, because it would bias the rate.
+    while (runs < flags.runs && !stop.signal.aborted) {
+      const outcome = await trial(kept, stop.signal)
+      if (outcome !== 'stopped early') runs++
+      if (outcome === 'failed') failures++
+    }
+    return { kept, runs, failures, isComplete: step.done === true }
+  } finally {
+    for (const timer of timers) clearTimeout(timer)
+    for (const name of terminationSignals) process.off(name, interrupt)
+  }
+}
+
+/** Returns the layout and the settings of a cluster, apart from its addresses. */
+function similarCluster({ nodes, settings, secure }: ClusterState): TemporaryClusterFlags {
+  const controllers = nodes.filter(({ port }) => port === null).length
+  const set = settings
+    .map((setting) => [setting.slice(0, setting.indexOf('=')), setting.slice(setting.indexOf('=') + 1)] as const)
+    .filter(([key]) => !/listeners?$/.test(key))
+  const layout = { nodes: nodes.length - controllers, ...(controllers > 0 && { controllers }) }
+  return { ...layout, set, timeout: 60, ...(secure === true && { secure }) }
+}
+
+function runScript(
+  script: string,
+  cluster: TemporaryClusterFlags,
+  flags: ShrinkFlags,
+  signal: AbortSignal,
+): Promise<Verdict> {
+  return withTemporaryCluster('shrink', cluster, async (state) => {
+    // The script must run this installation, which need not be on the PATH.
+    const program = [process.execPath, process.argv[1] ?? ''].map((word) => quoteForShell(word)).join(' ')
+    const path = join(state.dir, 'scenario.sh')
+    await writeDurably(path, `samsa() { ${program} "$@"; }\n${script}`)
+    const options = loadOptions(state, flags, 0)
+    const scenario = scenarioScript(['sh', path], state, options.topic, flags.verbose === true ? 2 : 'ignore')
+    return new ChaosRun({ ...options, scenario }, localRunDeps(state, say), signal).run()
+  })
+}
+
+function outcomeOf({ anomalies, ended }: Verdict, { anomaly }: ShrinkFlags): Outcome {
+  if (anomalies.some(({ kind }) => kind === (anomaly ?? kind))) return 'failed'
+  if (ended?.reason !== 'complete') return 'stopped early'
+  if (anomaly === undefined && !ended.recovered) return 'failed'
+  return ended.scenarioFailure === undefined ? 'did not fail' : 'the script exited with an error'
+}

@@ -1,0 +1,93 @@
+/**
+ * Builds Samsa with each planted bug, and counts how often the manual's check of the engine fails. The name `none`
+ * stands for a build without a bug, which gets twice as many runs.
+ *
+ *   node bin/build/run.js test/bench/planted/planted.bench.ts [--runs 10] [--jobs 2] [--builds FOLDER] [NAME…]
+ *
+ * `--builds` keeps the builds in a folder, and reuses those that it already has.
+ */
+import assert from 'node:assert/strict'
+import { existsSync } from 'node:fs'
+import { cp, mkdir, readFile, symlink, writeFile } from 'node:fs/promises'
+import { join, resolve } from 'node:path'
+import { parseArgs } from 'node:util'
+import { runChild, stdoutOf } from '../../support/children.ts'
+import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
+import { range } from '../../support/range.ts'
+import { plantedBugs } from './bugs.ts'
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    runs: { type: 'string', default: '10' },
+    jobs: { type: 'string', default: '2' },
+    builds: { type: 'string' },
+  },
+})
+const known = ['none', ...plantedBugs.map(({ name }) => name)]
+const names = positionals.length > 0 ? positionals : known
+assert(
+  names.every((name) => known.includes(name)),
+  `Use these names: ${known.join(', ')}.`,
+)
+const [command] = /chaos run --workload engine .*/.exec(await readFile('docs/test/cluster-faults.md', 'utf8'))
+const folder = await temporaryFolder()
+const builds = resolve(values.builds ?? folder)
+
+async function copySource(name: string): Promise<void> {
+  const root = join(builds, name)
+  await mkdir(root, { recursive: true })
+  for (const path of ['bin', 'lib', 'raft', 'storage', 'package.json', 'package-lock.json', 'tsconfig.json'])
+    await cp(path, join(root, path), { recursive: true })
+  await symlink(resolve('node_modules'), join(root, 'node_modules'))
+  const { file, edits = [] } = plantedBugs.find((bug) => bug.name === name) ?? {}
+  for (const [find, replacement] of edits) {
+    const parts = (await readFile(join(root, file), 'utf8')).split(find)
+    assert.equal(parts.length, 2, `${file} must contain "${find}" once`)
+    await writeFile(join(root, file), parts.join(replacement))
+  }
+}
+
+/** Runs the command on a new cluster, and returns its verdict in a few words. */
+async function check(name: string, dir: string): Promise<string> {
+  const samsa = (words: string) =>
+    runChild(process.execPath, [join(builds, name, 'bin/samsa.cjs'), ...words.split(' '), '--dir', dir])
+  try {
+    stdoutOf('up', await samsa('up --port 0 --timeout 120'))
+    const { stdout, stderr } = await samsa(`${command} --json`)
+    const { passed, worst, crashes } = JSON.parse(stdout || '{}')
+    if (passed === true) return 'passed'
+    if (name === 'none')
+      await cp(dir, resolve('dist-test', `false-alarm-${Date.now()}`), {
+        recursive: true,
+        filter: (path) => !/\.sock$/.test(path),
+      })
+    if (passed === undefined) return `no verdict: ${stderr.split('\n')[0]}`
+    return `failed (${worst?.kind ?? (crashes > 0 ? 'crash' : 'no recovery')})`
+  } finally {
+    await samsa('down --wipe --grace 0.1')
+  }
+}
+
+try {
+  const missing = names.filter((name) => !existsSync(join(builds, name)))
+  for (const name of missing) await copySource(name)
+  for (const name of missing)
+    stdoutOf('build', await runChild(process.execPath, ['bin/build/build.js'], { cwd: join(builds, name) }))
+  const queue = range(Number(values.runs)).flatMap(() =>
+    names.flatMap((name) => (name === 'none' ? [name, name] : name)),
+  )
+  const counts = new Map<string, number>()
+  const work = async (): Promise<void> => {
+    for (let name = queue.shift(); name !== undefined; name = queue.shift()) {
+      const startedAt = performance.now()
+      const row = `${name}: ${await check(name, join(folder, `cluster-${queue.length}`))}`
+      counts.set(row, (counts.get(row) ?? 0) + 1)
+      console.error(`${row} in ${Math.round((performance.now() - startedAt) / 1000)} s`)
+    }
+  }
+  await Promise.all(range(Number(values.jobs)).map(work))
+  for (const row of [...counts.keys()].sort()) console.log(`${String(counts.get(row)).padStart(3)} × ${row}`)
+} finally {
+  await removeFolder(folder)
+}
