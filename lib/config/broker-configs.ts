@@ -44,12 +44,14 @@ const unlisted: readonly (readonly [RegExp, string | undefined])[] = [
     /^(internal|unstable|controller\.performance|controller\.quorum\.retry|group\.share\.(initialize|persister))\./,
     undefined,
   ],
-  [
-    /^(group\.consumer\.regex\.refresh|producer\.id\.expiration\.check|unclean\.leader\.election)\.interval\.ms$/,
-    undefined,
-  ],
+  [/^(group\.consumer\.regex\.refresh|unclean\.leader\.election)\.interval\.ms$/, undefined],
   [/^server\.max\.startup\.time\.ms$/, undefined],
   // Keys of share groups and streams groups.
+  [/^group\.(\w+\.assignor\.offload\.enable|share\.dlq\.manager\.class\.name)$/, undefined],
+  [
+    /^group\.streams\.(acceptable\.recovery\.lag|(max|num)\.warmup\.replicas|(min\.)?task\.offset\.interval\.ms)$/,
+    undefined,
+  ],
   [/^(errors\.deadletterqueue|group\.streams\.(assignors|rack|topology))\b/, undefined],
   [/^zookeeper\./, 'ZooKeeper is not used'],
   [/^(inter\.broker\.protocol|log\.message\.format)\.version$/, 'removed in Kafka 4.0'],

@@ -8,6 +8,7 @@ import { type ConfigDefinition, invalidValue, parseValue, splitList } from './de
 import type { ConfigTexts } from './effective.ts'
 import { groupOverrides, isGroupOverride } from './group-overrides.ts'
 import { parseIpOverride, perIpLimitProblem } from './network-configs.ts'
+import { overriddenConfig } from './listener-configs.ts'
 import { suggestBrokerConfig, suggestTopicConfig } from './suggestion.ts'
 import { isTopicConfig, topicConfigs } from './topic-configs.ts'
 
@@ -34,6 +35,8 @@ export function topicConfigProblem(texts: ConfigTexts, kept = none): string | un
  */
 export function brokerConfigProblem(resourceName: string, texts: ConfigTexts, kept = none): string | undefined {
   for (const [name, text] of changed(texts, kept)) {
+    if (overriddenConfig(name) !== undefined)
+      return `${name} can only be set in the config file. To rotate a certificate without a restart, replace its files.`
     if (!isBrokerConfig(name)) {
       const unlisted = unlistedKey(name)
       if (unlisted?.refusal !== undefined) return invalidValue(name, text, unlisted.refusal)

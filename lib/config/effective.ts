@@ -6,7 +6,7 @@ import { deletionProtectionConfig } from '../common/deletion-protection.ts'
 import { type BrokerConfigName, brokerConfigs, isBrokerConfig } from './broker-configs.ts'
 import { type ConfigDefinition, type ConfigType, type ConfigValue, defaultValue, define, parseValue } from './define.ts'
 import { groupOverrides } from './group-overrides.ts'
-import { type BrokerConfig, explicit } from './resolve.ts'
+import { type BrokerConfig, explicit, nodeIdOf } from './resolve.ts'
 import { type BrokerSynonym, isTopicConfig, type TopicConfig, topicConfigs, topicSynonyms } from './topic-configs.ts'
 
 /** The sources of config values, highest priority first. */
@@ -177,23 +177,36 @@ export function effectiveTopicConfigs(
   })
 }
 
+/** Kafka lists these configs only if they are set, and scripts rely on that to find a leftover throttle. */
+const throttles: readonly string[] = [
+  'leader.replication.throttled.rate',
+  'follower.replication.throttled.rate',
+  'replica.alter.log.dirs.io.max.bytes.per.second',
+]
+
+function staticText(node: BrokerConfig, name: string): string | undefined {
+  const isId = name === 'broker.id' || (name === 'node.id' && node[explicit].has('broker.id'))
+  return isId ? String(nodeIdOf(node)) : node[explicit].get(name)
+}
+
 /** Describes the configs of a broker, sorted by name. */
 export function effectiveBrokerConfigs(
   layers: BrokerLayers,
   names: readonly string[] | null = null,
 ): DescribedConfig[] {
   const table = withUnknown(brokerConfigs, layers.clusterDefault, layers.perBroker)
-  return selectConfigs(table, names).map(([name, definition]) => {
+  return selectConfigs(table, names).flatMap(([name, definition]) => {
     const isSensitive = definition.type === 'password'
     const sources: readonly (readonly [string | null | undefined, ConfigSource])[] = [
       [storedText(layers.perBroker, name, definition), 'dynamicBroker'],
       [storedText(layers.clusterDefault, name, definition), 'dynamicDefaultBroker'],
-      [layers.node[explicit].get(name), 'staticBroker'],
+      [staticText(layers.node, name), 'staticBroker'],
       [definition.default, 'default'],
     ]
     const set = sources.flatMap(([value, source]) =>
       value === undefined || value === null ? [] : [{ name, value: isSensitive ? null : value, source }],
     )
+    if (names === null && throttles.includes(name) && set[0]?.source === 'default') return []
     return {
       name,
       value: set[0]?.value ?? null,

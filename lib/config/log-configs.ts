@@ -256,12 +256,16 @@ export const logConfigs = {
     refusal: 'tiered storage is not supported',
     hidden: true,
   }),
-  'log.initial.task.delay.ms': define('long', '30000', 'Kafka: delay before the first log cleanup after startup.', {
-    min: 0,
-    importance: 'low',
-    effect: 'none',
-    hidden: true,
-  }),
+  'log.initial.task.delay.ms': define(
+    'long',
+    '30000',
+    'Maximum delay before the first retention check after startup.',
+    {
+      min: 0,
+      importance: 'low',
+      hidden: true,
+    },
+  ),
   'log.dir.failure.timeout.ms': define(
     'long',
     '30000',

@@ -9,6 +9,12 @@ export const transactionConfigs = {
     'Time after which a partition expires the state of an inactive idempotent producer.',
     { min: 1, scope: 'cluster-wide', importance: 'low' },
   ),
+  'producer.id.expiration.check.interval.ms': define(
+    'int',
+    '600000',
+    'Interval at which expired producer states are removed.',
+    { min: 1, importance: 'low', hidden: true, wasLax: true },
+  ),
   'transaction.max.timeout.ms': define('int', '900000', 'Maximum transaction timeout that a producer can request.', {
     min: 1,
     importance: 'high',

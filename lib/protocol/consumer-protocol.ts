@@ -49,6 +49,11 @@ export function readAssignment(assignment: Buffer): readonly NamedPartitions[] |
   return assignment.length === 0 ? [] : read(onlyPartitions, 0, assignment)?.assignedPartitions
 }
 
+/** Returns whether an assignment has data of its assignor, in addition to the partitions. */
+function hasUserData(assignment: Buffer): boolean {
+  return assignment.length > 0 && (read(consumerProtocolAssignment, 0, assignment)?.userData?.length ?? 0) > 0
+}
+
 /** Encodes a subscription in its version. */
 export function writeSubscription(
   subscription: Pick<Subscription, 'version' | 'topics'> & Partial<Subscription>,
@@ -64,7 +69,7 @@ export function writeAssignment(assignedPartitions: readonly NamedPartitions[], 
 }
 
 /** The codec as a dependency of the group coordinator. */
-export const consumerProtocol = { readSubscription, readAssignment, writeSubscription, writeAssignment }
+export const consumerProtocol = { readSubscription, readAssignment, hasUserData, writeSubscription, writeAssignment }
 
 function read<F extends Fields>(schema: MessageSchema<F>, layout: number, bytes: Buffer): Decoded<F> | undefined {
   try {

@@ -293,3 +293,23 @@ t.test('the default in hours is a synonym only if the config in ms is set, as in
     { name: 'log.retention.hours', value: '168', source: 'default' },
   ])
 })
+
+t.test('a broker describes its id under both names, and only the throttles that are set', async (t) => {
+  for (const key of ['node.id', 'broker.id']) {
+    const all = effectiveBrokerConfigs({
+      ...layers({ all: { 'leader.replication.throttled.rate': '5' } }),
+      node: configOf({ [key]: '7' }),
+    })
+    t.strictSame(
+      all.flatMap(({ name, value }) => (/^(node|broker)\.id$|throttled\.rate/.test(name) ? `${name}=${value}` : [])),
+      ['broker.id=7', 'leader.replication.throttled.rate=5', 'node.id=7'],
+    )
+  }
+})
+
+t.test("a dynamic change of a listener's keystore is rejected with advice, and without its value", async (t) => {
+  t.equal(
+    brokerConfigProblem('1', map({ 'listener.name.internal.ssl.keystore.password': 'secret' })),
+    'listener.name.internal.ssl.keystore.password can only be set in the config file. To rotate a certificate without a restart, replace its files.',
+  )
+})

@@ -60,6 +60,7 @@ function validateResource(
   const nothing = changes.find(({ operation, value }) => operation !== 'delete' && value === null)
   if (nothing !== undefined) return failure('INVALID_REQUEST', `Null value not supported for : ${nothing.name}`)
   if (resourceType === 'topic') {
+    if (resourceName === '') return failure('INVALID_REQUEST', 'Default topic resources are not allowed.')
     if (image.topicsByName.has(resourceName)) return undefined
     return failure('UNKNOWN_TOPIC_OR_PARTITION', `The topic '${resourceName}' does not exist.`)
   }

@@ -165,6 +165,7 @@ export function cleanupSettings(
 ): CleanupOptions {
   const configOf = effectiveConfig(nodeId, node)
   return {
+    maxFirstCheckMs: node['log.initial.task.delay.ms'],
     retentionCheckMs: node['log.retention.check.interval.ms'],
     compacts: node['log.cleaner.enable'],
     cleanerSettings: () => {

@@ -18,6 +18,7 @@ export interface WorldOptions {
 }
 
 export const everyMinute: CleanupOptions = {
+  maxFirstCheckMs: 30_000,
   retentionCheckMs: 60_000,
   compacts: true,
   cleanerSettings: () => ({ backoffMs: 60_000, bytesPerSecond: Infinity, mapBytes: 1 << 20 }),

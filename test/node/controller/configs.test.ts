@@ -99,6 +99,7 @@ t.test("invalid config changes are rejected with Kafka's error messages", (t) =>
       [change('retention.ms', 'set', '5'), change('retention.ms', 'set', '6')],
       'INVALID_REQUEST: Error due to duplicate config keys',
     ],
+    [['topic', ''], [change('retention.ms', 'set', '5')], 'INVALID_REQUEST: Default topic resources are not allowed.'],
     [
       ['topic', 'nope'],
       [change('retention.ms', 'set', '5')],

@@ -1,8 +1,9 @@
 /** Online migration between the classic and the consumer protocol. */
 import t from 'tap'
+import { consumerProtocol } from '../../../lib/protocol/consumer-protocol.ts'
 import { assertMatch } from '../../support/assertions.ts'
 import { Coordinator, parts } from './consumer-members.ts'
-import { plainOffsetFetch } from './plain-requests.ts'
+import { plainOffsetFetch, plainSync } from './plain-requests.ts'
 
 const topic = (partitions: readonly number[]) => [{ topic: 'a', partitions }]
 
@@ -345,4 +346,52 @@ t.test('classic members rejoin only once a new target assignment can be computed
   c.pass(1000)
   t.equal(c.classicBeat(id, 2), 'REBALANCE_IN_PROGRESS')
   t.end()
+})
+
+t.test('a group whose custom assignor sends user data is not upgraded', async (t) => {
+  const userData = Buffer.from('tasks')
+  const metadata = consumerProtocol.writeSubscription({ version: 1, topics: ['a'], userData })
+  const plain = consumerProtocol.writeAssignment(topic([0]), 1)
+  const withTasks = Buffer.concat([plain.subarray(0, -4), Buffer.from([0, 0, 0, userData.length]), userData])
+  const refused = { error: 'GROUP_ID_NOT_FOUND', errorMessage: /custom assignor with user data/ }
+  for (const [name, assignment, expected] of [
+    ['stream', withTasks, refused],
+    ['stream', undefined, refused],
+    ['custom', plain, { error: 'NONE' }],
+    ['cooperative-sticky', withTasks, { error: 'NONE' }],
+  ]) {
+    const c = new Coordinator({ a: 1 })
+    const token = c.classicJoin('', ['a'], { protocols: [{ name, metadata }] })
+    c.pass(0)
+    const { memberId } = c.joined(token)
+    if (assignment)
+      c.send({
+        ...plainSync,
+        kind: 'syncGroup',
+        protocolName: name,
+        memberId,
+        generationId: 1,
+        assignments: [{ memberId, assignment }],
+      })
+    assertMatch(t, c.join('new', ['a']), expected, name)
+    if (expected === refused) assertMatch(t, kinds(c), /^g classic/)
+  }
+})
+
+t.test('with migration disabled, only the existing classic members of a consumer group may join', async (t) => {
+  const { c, id } = classicGroup({}, 'static')
+  c.join('new', ['a'])
+  c.settings = { ...c.settings, consumerMigrationPolicy: 'disabled' }
+  const join = (memberId: string, groupInstanceId: string | null) =>
+    c.joined(c.classicJoin(memberId, ['a'], { groupInstanceId })).error
+  t.strictSame(
+    { added: join('', null), rejoined: join(id, 'static'), restarted: join('', 'static') },
+    { added: 'INCONSISTENT_GROUP_PROTOCOL', rejoined: 'NONE', restarted: 'NONE' },
+  )
+})
+
+t.test('with migration disabled, a classic member cannot replace the only static consumer', async (t) => {
+  const c = new Coordinator({ a: 1 }, { consumerMigrationPolicy: 'disabled' })
+  c.join('new', ['a'], { instanceId: 'static' })
+  t.equal(c.joined(c.classicJoin('', ['a'], { groupInstanceId: 'static' }))?.error, 'INCONSISTENT_GROUP_PROTOCOL')
 })

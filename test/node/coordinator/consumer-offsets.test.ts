@@ -50,3 +50,20 @@ t.test('offset commits and fetches are validated against the member epoch', (t) 
   t.equal(commit('', -1), 'NONE', 'without members, administrators may commit')
   t.end()
 })
+
+t.test('TxnOffsetCommit names a stale epoch and a missing group from version 6 on', async (t) => {
+  const c = new Coordinator({ a: 1 })
+  c.join('m', ['a'])
+  const offsets = [{ topicId: 'id-a', topic: 'a', partition: 0, offset: 7, leaderEpoch: -1, metadata: '' }]
+  const commit = {
+    kind: 'txnOffsetCommit',
+    memberId: 'm',
+    groupInstanceId: null,
+    generationIdOrMemberEpoch: 9,
+    offsets,
+  }
+  const errorsIn = (apiVersion: number) =>
+    ['g', 'missing'].flatMap((groupId) => c.request({ ...commit, groupId, apiVersion }).errors)
+  t.strictSame(errorsIn(5), ['ILLEGAL_GENERATION', 'ILLEGAL_GENERATION'])
+  t.strictSame(errorsIn(6), ['STALE_MEMBER_EPOCH', 'GROUP_ID_NOT_FOUND'])
+})

@@ -100,3 +100,16 @@ t.test('the assignor that most members prefer is used, or else the first configu
   t.equal(c.describe().assignorName, 'uniform')
   t.end()
 })
+
+t.test('a group is reassigned when its members elect another assignor', async (t) => {
+  const c = new Coordinator({ a: 3, b: 3 }, { consumerAssignmentIntervalMs: 0 })
+  for (const id of ['x', 'y']) c.join(id, ['a', 'b'], { instanceId: id, serverAssignor: 'uniform' })
+  for (const id of ['x', 'y']) {
+    c.beat(id, -2, { instanceId: id })
+    c.join(`${id}2`, ['a', 'b'], { instanceId: id, serverAssignor: 'range' })
+  }
+  t.strictSame(
+    c.describe().members.map(({ targetAssignment }) => targetAssignment),
+    [parts({ a: [0, 1], b: [0, 1] }), parts({ a: [2], b: [2] })],
+  )
+})

@@ -11,6 +11,8 @@ import type { Turns } from '../../../io/turns.ts'
 export interface CleanupOptions {
   /** `log.retention.check.interval.ms` */
   readonly retentionCheckMs: Millis
+  /** `log.initial.task.delay.ms` */
+  readonly maxFirstCheckMs: Millis
   /** `log.cleaner.enable` */
   readonly compacts: boolean
   readonly cleanerSettings: () => CleanerSettings
@@ -31,7 +33,7 @@ export interface CleanupDeps {
 
 /** Starts retention and compaction, which run until the returned handle is closed. */
 export function startCleanup(options: CleanupOptions, deps: CleanupDeps): { close(): Promise<void> } {
-  const retention = new Retention(options.retentionCheckMs, deps)
+  const retention = new Retention(options.retentionCheckMs, options.maxFirstCheckMs, deps)
   const cleaner = options.compacts
     ? new Cleaner({ ...deps, random: options.random, settings: options.cleanerSettings })
     : undefined

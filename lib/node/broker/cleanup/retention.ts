@@ -19,9 +19,6 @@ export interface RetentionDeps {
   readonly turns: Turns
 }
 
-/** The maximum delay before the first check, as in Kafka. */
-const maxFirstCheckMs: Millis = 30_000
-
 /** When a segment without timestamps was first seen, and when it last grew. */
 interface Growth {
   readonly since: Timestamp
@@ -39,8 +36,8 @@ export class Retention {
   #running: Promise<void> = Promise.resolve()
   #closed = false
 
-  /** `checkMs` is `log.retention.check.interval.ms`. */
-  constructor(checkMs: Millis, deps: RetentionDeps) {
+  /** `checkMs` is `log.retention.check.interval.ms`, and `maxFirstCheckMs` is `log.initial.task.delay.ms`. */
+  constructor(checkMs: Millis, maxFirstCheckMs: Millis, deps: RetentionDeps) {
     this.#deps = deps
     this.#checkMs = checkMs
     this.#timer = this.#schedule(Math.min(checkMs, maxFirstCheckMs))

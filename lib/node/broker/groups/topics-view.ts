@@ -4,7 +4,7 @@ import type { TopicsView } from '../../coordinator/groups/shard-types.ts'
 import type { MetadataDelta, MetadataImage } from '../../metadata/image.ts'
 import { mayHaveLostSince } from '../../metadata/record-loss.ts'
 
-/** A view of the topics in the latest image. `version` changes only when topics or their partition counts change. */
+/** A view of the topics in the latest image. `version` changes only with topics, partition counts and ACLs. */
 export class ImageTopics implements TopicsView {
   #image: MetadataImage
   #version: number
@@ -23,7 +23,8 @@ export class ImageTopics implements TopicsView {
       if (changed) break
       changed = before.topicsById.get(topicId)?.partitions.length !== image.topicsById.get(topicId)?.partitions.length
     }
-    if (changed) this.#version = image.endOffset
+    // ACLs decide which topics a regular expression matches, so the next heartbeat must resolve it again.
+    if (changed || before.security.acls !== image.security.acls) this.#version = image.endOffset
     return changed
   }
 

@@ -20,15 +20,12 @@ export function offsetDeleteApi({ broker, quorum, random }: Services): ApiHandle
       authorizeGroup(context, 'delete', groupId)
       requireGroupId(groupId)
       const { partitions, topics } = planDeletion(request, quorum.image, context)
-      const deleted =
-        partitions.length === 0
-          ? { error: 'NONE' as const, errors: [] }
-          : await broker.groups.handle(
-              'offsetDelete',
-              { kind: 'offsetDelete', groupId, partitions },
-              callerOf(context, random),
-              context.signal,
-            )
+      const deleted = await broker.groups.handle(
+        'offsetDelete',
+        { kind: 'offsetDelete', groupId, partitions },
+        callerOf(context, random),
+        context.signal,
+      )
       if (deleted.error !== 'NONE') throw new ApiError(deleted.error)
       return {
         errorCode: 0,

@@ -74,7 +74,7 @@ export class Model {
       return []
     const windowEnd = Math.max(this.end, this.start + this.rules.maxLocks)
     const [taken, skipped]: [[number, number][], number[]] = [[], []]
-    let [limit, isolatedUntil] = [request.maxRecords, -1]
+    let [limit, isolatedCount] = [request.maxRecords, -1]
     // A stretch is either a batch or a gap between batches. Limits are checked at the start of each stretch, and also
     // at every offset if the request has exact limits.
     let stretch: unknown
@@ -91,16 +91,17 @@ export class Model {
         continue
       }
       if (offset === this.end && offset >= windowEnd) break
-      if (isolatedUntil >= 0 && offset > isolatedUntil) break
+      if (isolatedCount >= 0 && offset >= this.end) break
+      if (isolatedCount >= 0 && count !== isolatedCount) continue
       const threshold = Math.max(2, Math.ceil(this.rules.deliveryLimit / 2))
-      if (isolatedUntil < 0 && count >= threshold) {
+      if (isolatedCount < 0 && count >= threshold) {
         if (taken.length > 0 || hasOtherRecords) break
-        const [first, last] = this.#run(offset)
-        const portion = count >= this.rules.deliveryLimit - 1 ? 1 : (last - first + 1) >> (count - threshold + 1)
+        const usual = Math.min(limit, this.end - this.start)
+        const portion = count >= this.rules.deliveryLimit - 1 ? 1 : usual >> (count - threshold + 1)
         limit = Math.min(limit, Math.max(1, portion))
-        isolatedUntil = last
+        isolatedCount = count
       }
-      if ((isExact || isolatedUntil >= 0) && (taken.length >= limit || offset >= windowEnd)) break
+      if ((isExact || isolatedCount >= 0) && (taken.length >= limit || offset >= windowEnd)) break
       taken.push([offset, count + 1])
     }
     const deadlineMs = nowMs + this.rules.lockDurationMs
@@ -109,19 +110,6 @@ export class Model {
     for (const offset of skipped) this.#set(offset, { ...this.entry(offset), status: 'archived' })
     this.#advance()
     return taken
-  }
-
-  /** The first and last offset of the available records around `offset` that have its delivery count. */
-  #run(offset: number): [number, number] {
-    const isSame = (other: number) =>
-      other >= this.start &&
-      this.entry(other).status === 'available' &&
-      this.entry(other).count === this.entry(offset).count &&
-      this.entry(other).excused === this.entry(offset).excused
-    let [first, last] = [offset, offset]
-    while (isSame(first - 1)) first--
-    while (isSame(last + 1)) last++
-    return [first, last]
   }
 
   acknowledge(member: string, acks, nowMs: number): string {

@@ -169,15 +169,6 @@ t.test('requests are validated before they reach the coordinator', async (t) => 
     'UNKNOWN_TOPIC_ID',
     'UNKNOWN_TOPIC_ID',
   ])
-  t.strictSame(
-    errorsIn(
-      await node.request(offsetDelete, 0, {
-        groupId: 'g',
-        topics: [{ name: 'gone', partitions: [{ partitionIndex: 0 }] }],
-      }),
-    ),
-    ['NONE', 'UNKNOWN_TOPIC_OR_PARTITION'],
-  )
   t.strictSame(node.groups.asked, [])
   node.replay({ type: 'featureLevel', name: 'group.version', level: 0 })
   assertMatch(t, await node.request(consumerGroupHeartbeat, 1, { groupId: 'g', memberId: 'm', memberEpoch: 0 }), {
@@ -357,4 +348,13 @@ t.test('DescribeGroups and ListGroups respond according to the request version',
   t.equal(await listed(5, { typesFilter: ['Consumer'] }), 'b')
   t.equal(await listed(5, { typesFilter: ['classic'], statesFilter: ['empty'] }), 'c')
   t.equal(await listed(5, { typesFilter: ['share'] }), '')
+})
+
+t.test('OffsetDelete checks the group even if none of its partitions exists', async (t) => {
+  const node = several()
+  const request = { groupId: 'g', topics: [{ name: 'gone', partitions: [{ partitionIndex: 0 }] }] }
+  for (const expected of [['NONE', 'UNKNOWN_TOPIC_OR_PARTITION'], ['GROUP_ID_NOT_FOUND']]) {
+    node.groups.answers.set('offsetDelete', { error: expected[0], errors: [] })
+    t.strictSame(errorsIn(await node.request(offsetDelete, 0, request)), expected)
+  }
 })

@@ -91,6 +91,7 @@ function joinAsClassic(
 function lastConsumerReplacedBy(op: Operation, group: ConsumerGroup, request: JoinGroupRequest): string | undefined {
   const { groupInstanceId, memberId, protocolType } = request
   if (groupInstanceId === null || memberId !== '' || protocolType !== consumerProtocolType) return undefined
+  if (op.settingsOf(group.groupId).consumerMigrationPolicy === 'disabled') return undefined
   const holder = group.staticMemberId(groupInstanceId)
   if (holder === undefined || group.members.get(holder)?.classic) return undefined
   return group.members.size === 1 || mayDowngrade(op, group, holder) ? holder : undefined
@@ -98,13 +99,16 @@ function lastConsumerReplacedBy(op: Operation, group: ConsumerGroup, request: Jo
 
 function join(op: Operation, group: ConsumerGroup, request: JoinGroupRequest, caller: Caller): JoinGroupResponse {
   const { groupId, groupInstanceId, sessionTimeoutMs, protocols } = request
-  const { minSessionTimeoutMs, maxSessionTimeoutMs, consumerMaxSize } = op.settingsOf(groupId)
+  const { minSessionTimeoutMs, maxSessionTimeoutMs, consumerMaxSize, consumerMigrationPolicy } = op.settingsOf(groupId)
   if (sessionTimeoutMs < minSessionTimeoutMs || sessionTimeoutMs > maxSessionTimeoutMs)
     throw new ApiError('INVALID_SESSION_TIMEOUT')
   const isNew = request.memberId === ''
   const holder = isNew && groupInstanceId !== null ? group.staticMemberId(groupInstanceId) : undefined
   if (isNew && holder === undefined && group.members.size >= consumerMaxSize)
     throw new ApiError('GROUP_MAX_SIZE_REACHED')
+  // The classic members of a group that is already mixed must still be able to rejoin.
+  const isClassicMember = !isNew || (holder !== undefined && group.members.get(holder)?.classic !== null)
+  if (consumerMigrationPolicy === 'disabled' && !isClassicMember) throw new ApiError('INCONSISTENT_GROUP_PROTOCOL')
   const subscription = checkProtocols(op, group, request)
   if (!isNew) requireMember(group, request.memberId, groupInstanceId)
   const memberId = isNew ? newMemberId(caller, groupInstanceId) : request.memberId

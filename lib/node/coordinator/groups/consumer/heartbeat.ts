@@ -15,7 +15,8 @@ import { leave } from './leave.ts'
 import { checkEpoch, replaceStaticMember, requireMember, unreleasedInstance } from '../reconciliation/members.ts'
 import { restartSession } from './remove-members.ts'
 import { supportedAssignors } from './target.ts'
-import { endClassicGroup, mayUpgrade, upgrade } from './upgrade.ts'
+import { assignorOf } from './target.ts'
+import { endClassicGroup, mayUpgrade, needsUserData, upgrade } from './upgrade.ts'
 import { validateHeartbeat } from './validate-heartbeat.ts'
 
 /** A consumer group, or a classic group that a heartbeat may convert. */
@@ -94,8 +95,13 @@ function findGroup(op: Operation, request: ConsumerGroupHeartbeatRequest): Group
     if (!isJoin) throw new ApiError('GROUP_ID_NOT_FOUND', `Consumer group ${groupId} not found.`)
     return undefined
   }
-  if (isJoin && group.kind === 'classic' && (group.state === 'Empty' || mayUpgrade(op, group))) return group
-  throw new ApiError('GROUP_ID_NOT_FOUND', `Group ${groupId} is not a consumer group.`)
+  if (!isJoin || group.kind !== 'classic' || (group.state !== 'Empty' && !mayUpgrade(op, group)))
+    throw new ApiError('GROUP_ID_NOT_FOUND', `Group ${groupId} is not a consumer group.`)
+  if (!needsUserData(op, group)) return group
+  throw new ApiError(
+    'GROUP_ID_NOT_FOUND',
+    `Group ${groupId} cannot switch to the consumer protocol, because its members use a custom assignor with user data, as Kafka Streams does. Use another group id, or stop those members first.`,
+  )
 }
 
 function toConsumerGroup(op: Operation, existingGroup: Group | undefined, groupId: string): ConsumerGroup {
@@ -185,13 +191,17 @@ function updateMember(
   return storeMember(op, group, memberId, next)
 }
 
-/** Stores a member if it has changed. Returns whether its subscription has changed. */
+/** Stores a member if it has changed. Returns whether its subscription or the group's assignor has changed. */
 export function storeMember(op: Operation, group: ConsumerGroup, memberId: string, next: ConsumerMember): boolean {
   const previous = group.members.get(memberId)
   if (previous && isSameMember(previous, next)) return false
+  const settings = op.settingsOf(group.groupId)
+  const hasNewVote = previous !== undefined && previous.serverAssignor !== next.serverAssignor
+  const formerAssignor = hasNewVote ? assignorOf(group, settings) : undefined
   op.apply({ kind: 'consumerMember', groupId: group.groupId, memberId, value: next })
   return (
     !previous ||
+    (hasNewVote && formerAssignor !== assignorOf(group, settings)) ||
     previous.subscribedTopicRegex !== next.subscribedTopicRegex ||
     !isSameList(previous.subscribedTopicNames, next.subscribedTopicNames)
   )

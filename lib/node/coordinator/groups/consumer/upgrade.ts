@@ -25,6 +25,22 @@ export function mayUpgrade(op: Operation, group: ClassicGroup): boolean {
   return op.hasRoomFor([...records, ...records.filter(({ kind }) => kind === 'targetAssignmentMember')])
 }
 
+/** The user data of these assignors only remembers earlier assignments, which the coordinator's assignors do too. */
+const standardAssignors = ['range', 'roundrobin', 'sticky', 'cooperative-sticky']
+
+/**
+ * Whether members depend on user data, which the consumer protocol cannot carry. Kafka Streams keeps its tasks there.
+ * For a member that is waiting for its assignment, the subscription is the only evidence.
+ */
+export function needsUserData({ deps: { protocol } }: Operation, group: ClassicGroup): boolean {
+  return [...group.members.values()].some((member) => {
+    const assignor = group.protocolName ?? member.protocols[0]?.name ?? ''
+    if (standardAssignors.includes(assignor)) return false
+    if (member.assignment.length > 0) return protocol.hasUserData(member.assignment)
+    return (protocol.readSubscription(metadataOf(member, assignor))?.userData?.length ?? 0) > 0
+  })
+}
+
 /**
  * Converts a group for which `mayUpgrade` is true. The generation becomes the epoch, and members keep their last
  * assignments. They notice the change only when they next have to rejoin.

@@ -18,6 +18,8 @@ const firstVersionOfMissingGroups = 9
  * bytes).
  */
 const maxMetadataLengthWithExpiry = 10_922
+/** Earlier versions of TxnOffsetCommit have neither STALE_MEMBER_EPOCH nor GROUP_ID_NOT_FOUND (KIP-1319). */
+const firstTxnVersionWithGroupErrors = 6
 
 /** OffsetCommit: stores each valid offset. */
 export function commitOffsets(op: Operation, request: OffsetCommitRequest): OffsetCommitResponse {
@@ -48,9 +50,10 @@ function check(op: Operation, request: OffsetCommitRequest): ErrorName {
 
 function checkTransactional(op: Operation, request: TxnOffsetCommitRequest): ErrorName {
   const group = op.groups.get(request.groupId)
-  if (!group) return request.generationIdOrMemberEpoch < 0 ? 'NONE' : 'ILLEGAL_GENERATION'
-  const error = group.checkCommit({ ...request, isTransactional: true })
-  return error === 'STALE_MEMBER_EPOCH' ? 'ILLEGAL_GENERATION' : error // TxnOffsetCommit has no STALE_MEMBER_EPOCH
+  if (!group && request.generationIdOrMemberEpoch < 0) return 'NONE'
+  const error = group?.checkCommit({ ...request, isTransactional: true }) ?? 'GROUP_ID_NOT_FOUND'
+  const isNewError = error === 'STALE_MEMBER_EPOCH' || group === undefined
+  return isNewError && request.apiVersion < firstTxnVersionWithGroupErrors ? 'ILLEGAL_GENERATION' : error
 }
 
 function expiryOf(retentionMs: Millis, now: Timestamp): Timestamp {

@@ -1,6 +1,6 @@
 /** Chooses the offsets that a fetch acquires from the record batches that it has read. */
 import type { Millis, Offset } from '../../../../common/ids.ts'
-import { deliveryStates, lengthOf, type OffsetRange } from '../state/share-state.ts'
+import { deliveryStates, type OffsetRange } from '../state/share-state.ts'
 import { type DeliveryRange, type DeliveryRanges, undelivered } from './ranges.ts'
 
 /** The configs of a share group that govern the delivery of its records. */
@@ -71,15 +71,15 @@ export function planAcquisition(ranges: DeliveryRanges, request: AcquireRequest,
     if (!(batch.isHidden ? plan.skip(firstOffset, batch.lastOffset) : plan.take(firstOffset, batch.lastOffset))) break
     position = batch.lastOffset + 1
   }
-  return { acquired: plan.acquired, skipped: plan.skipped, isIsolated: plan.isolated !== undefined }
+  return { acquired: plan.acquired, skipped: plan.skipped, isIsolated: plan.isolatedCount !== undefined }
 }
 
 /** An acquisition in progress. `skip` and `take` return false when no further offset can be considered. */
 class Plan {
   readonly acquired: AcquiredRange[] = []
   readonly skipped: OffsetRange[] = []
-  /** The range of repeatedly failing records that this acquisition delivers separately from all other records. */
-  isolated: DeliveryRange | undefined
+  /** The delivery count of the repeatedly failing records that this acquisition separates from all others. */
+  isolatedCount: number | undefined
   readonly #ranges: DeliveryRanges
   readonly #request: AcquireRequest
   readonly #rules: DeliveryRules
@@ -108,6 +108,7 @@ class Plan {
   take(firstOffset: Offset, lastOffset: Offset): boolean {
     for (const range of this.#available(firstOffset, lastOffset)) {
       const first = Math.max(firstOffset, range.firstOffset)
+      if (this.#passesOver(range)) continue
       if (first >= this.#newOffsetsEnd || !this.#admits(range)) return false
       const wanted = Math.min(lastOffset, range.lastOffset)
       const last = Math.min(wanted, this.#lastAllowed(first))
@@ -130,22 +131,28 @@ class Plan {
     return lastOffset < endOffset ? available : [...available, undelivered(endOffset, lastOffset)]
   }
 
+  /** Whether an isolated acquisition leaves this range out, and looks for records with its delivery count beyond. */
+  #passesOver({ firstOffset, deliveryCount }: DeliveryRange): boolean {
+    return deliveryCount !== (this.isolatedCount ?? deliveryCount) && firstOffset < this.#ranges.endOffset
+  }
+
   /**
-   * Whether records of this range may be added to the records acquired so far. Sets `isolated` if the range must be
-   * delivered separately.
+   * Whether records of this range may be added to the records acquired so far. Sets `isolatedCount` if the range must
+   * be delivered separately.
    */
   #admits(range: DeliveryRange): boolean {
-    if (this.isolated !== undefined) return range === this.isolated
-    const portion = isolationPortion(range, this.#rules.deliveryLimit)
+    if (this.isolatedCount !== undefined) return range.deliveryCount === this.isolatedCount
+    const inFlight = Math.min(this.#request.maxRecords, this.#ranges.endOffset - this.#ranges.startOffset)
+    const portion = isolationPortion(range.deliveryCount, inFlight, this.#rules.deliveryLimit)
     if (portion === undefined) return true
     if (this.acquired.length > 0 || this.#request.hasOtherRecords) return false
-    this.isolated = range
+    this.isolatedCount = range.deliveryCount
     this.#remaining = Math.min(this.#remaining, portion)
     return true
   }
 
   #lastAllowed(first: Offset): Offset {
-    if (this.#request.isExact || this.isolated !== undefined)
+    if (this.#request.isExact || this.isolatedCount !== undefined)
       return Math.min(first + this.#remaining, this.#newOffsetsEnd) - 1
     return Math.max(this.#ranges.endOffset, this.#ranges.startOffset + this.#rules.maxLocks + maxExcessOffsets) - 1
   }
@@ -160,13 +167,13 @@ class Plan {
 }
 
 /**
- * Returns how many records of a range may be delivered together, or undefined if there is no limit. A record that
+ * Returns how many records with this count may be delivered together, or undefined for no limit. A record that
  * crashes its consumer also uses up the attempts of the records that were delivered with it. Once half of the attempts
  * are used up, the portion is therefore halved with each attempt, and the last attempt delivers each record alone.
  */
-function isolationPortion(range: DeliveryRange, deliveryLimit: number): number | undefined {
+function isolationPortion(deliveryCount: number, inFlight: number, deliveryLimit: number): number | undefined {
   const threshold = Math.max(2, Math.ceil(deliveryLimit / 2))
-  if (range.deliveryCount < threshold) return undefined
-  if (range.deliveryCount >= deliveryLimit - 1) return 1
-  return Math.max(1, Math.floor(lengthOf(range) / 2 ** (range.deliveryCount - threshold + 1)))
+  if (deliveryCount < threshold) return undefined
+  if (deliveryCount >= deliveryLimit - 1) return 1
+  return Math.max(1, Math.floor(inFlight / 2 ** (deliveryCount - threshold + 1)))
 }
