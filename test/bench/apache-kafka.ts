@@ -1,11 +1,11 @@
 /** Downloads Apache Kafka with Maven, and runs a cluster of combined KRaft nodes on the loopback interface. */
-import { existsSync } from 'node:fs'
-import { mkdir, writeFile } from 'node:fs/promises'
+import { writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { escapeProperty } from '../../lib/config/parse.ts'
 import { metadata } from '../../lib/protocol/schemas/03-metadata.ts'
 import { freePort } from '../../lib/tools/local-cluster/port-search.ts'
 import { type Child, runChild, startChild } from '../support/children.ts'
+import { installJars } from '../support/maven.ts'
 import { removeFolder, temporaryFolder } from '../support/node-process.ts'
 import { until } from '../support/waiting.ts'
 import type { Cluster } from './clusters.ts'
@@ -26,42 +26,18 @@ const brokerOptions = [
   '-XX:MaxInlineLevel=15',
 ]
 
-const dependency = (artifact: string, version: string): string =>
-  `<dependency><groupId>org.apache.kafka</groupId><artifactId>${artifact}</artifactId><version>${version}</version></dependency>`
-
-const pom = (artifacts: readonly string[], version: string): string => `<project>
-  <modelVersion>4.0.0</modelVersion>
-  <groupId>samsa</groupId><artifactId>benchmark</artifactId><version>1</version><packaging>pom</packaging>
-  <dependencies>
-    ${artifacts.map((artifact) => dependency(artifact, version)).join('')}
-    <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId><version>2.25.3</version></dependency>
-    <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j-impl</artifactId><version>2.25.3</version></dependency>
-  </dependencies>
-</project>
-`
-
-const isInstalled = (program: string): Promise<boolean> =>
-  runChild(program, ['-version']).then(
-    ({ code }) => code === 0,
-    () => false,
-  )
+/** Returns the Maven coordinates of Kafka's modules, with a logger. */
+export const kafkaArtifacts = (modules: readonly string[], version = kafkaVersion): readonly string[] => [
+  ...modules.map((module) => `org.apache.kafka:${module}:${version}`),
+  ...['core', 'slf4j-impl'].map((module) => `org.apache.logging.log4j:log4j-${module}:2.25.3`),
+]
 
 /** Returns the folder of Kafka's jars, which are downloaded once. Returns undefined if Java or Maven is missing. */
-export async function installKafka(artifacts?: readonly string[], version = kafkaVersion): Promise<string | undefined> {
-  const folder = resolve('node_modules/.cache', ['kafka', version, ...(artifacts ?? [])].join('-'))
-  const libs = join(folder, 'libs')
-  const marker = join(folder, 'complete')
-  if (!(await isInstalled('java'))) return undefined
-  if (existsSync(marker)) return libs
-  if (!(await isInstalled('mvn'))) return undefined
-  console.error(`Downloading Apache Kafka ${version} with Maven into ${libs}.`)
-  await mkdir(folder, { recursive: true })
-  await writeFile(join(folder, 'pom.xml'), pom(artifacts ?? ['kafka_2.13'], version))
-  const args = ['--quiet', '--batch-mode', 'dependency:copy-dependencies', `-DoutputDirectory=${libs}`]
-  const { code, stdout, stderr } = await runChild('mvn', args, { cwd: folder })
-  if (code !== 0) throw new Error(`Maven could not download Kafka:\n${stdout}${stderr}`)
-  await writeFile(marker, '')
-  return libs
+export function installKafka(artifacts?: readonly string[], version = kafkaVersion): Promise<string | undefined> {
+  return installJars(
+    ['kafka', version, ...(artifacts ?? [])].join('-'),
+    kafkaArtifacts(artifacts ?? ['kafka_2.13'], version),
+  )
 }
 
 /** Returns the arguments that put all jars of a folder on Java's class path. */

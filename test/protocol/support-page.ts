@@ -43,6 +43,11 @@ export const missing: readonly Missing[] = [
     without: 'Clients send no metrics, as with a Kafka broker that has no telemetry plugin.',
   },
   {
+    area: 'Controller registrations',
+    apis: [[94, 'UnregisterController']],
+    without: 'Controllers do not register, so there is no registration to remove.',
+  },
+  {
     area: 'Inter-node APIs',
     apis: [
       [52, 'Vote'],

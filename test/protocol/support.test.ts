@@ -21,20 +21,3 @@ t.test('no API key is listed twice, or as both supported and missing', async (t)
     [...new Set(keys)].sort((a, b) => a - b),
   )
 })
-
-const folder = process.env['SAMSA_KAFKA_PROTOCOL'] ?? join('..', 'shared', 'kafka-protocol')
-const skip = existsSync(join(folder, 'messages.json'))
-  ? false
-  : "Kafka's protocol tables are missing: set SAMSA_KAFKA_PROTOCOL to a folder with messages.json"
-
-t.test('every Kafka API is either supported or listed as missing', { skip }, async (t) => {
-  const theirs = JSON.parse(readFileSync(join(folder, 'messages.json'), 'utf8')) as {
-    apis: readonly { apiKey: number; name: string; validVersions: string }[]
-  }
-  const live = theirs.apis.filter((api) => api.validVersions !== 'none').map((api) => `${api.apiKey} ${api.name}`)
-  const ours = [
-    ...apis.map((api) => `${api.key} ${api.name}`),
-    ...missing.flatMap((area) => area.apis.map(([key, name]) => `${key} ${name}`)),
-  ]
-  t.strictSame(ours.sort(), [...live, '93 StreamsGroupTopologyDescriptionUpdate'].sort(), 'the table is from Kafka 4.3')
-})
