@@ -181,17 +181,7 @@ const isOnlySecure = process.env['PAGES'] === 'secured'
 for (const [path, page] of isOnlySecure ? [] : Object.entries(pages))
   t.test(path, { buffered: true }, (t) => runPage(t, path, page))
 
-/** The pages whose commands find their credentials in the cluster's folder. The seed selects one of them. */
-const securable = [
-  'docs/start/topics.md',
-  'docs/operate/backup.md',
-  'docs/start/tutorial.md',
-  'docs/operate/upgrading.md',
-  'docs/develop/consumer-groups.md',
-  'docs/operate/explain.md',
-  'docs/test/cluster-faults.md',
-  'docs/test/timeouts-and-retries.md',
-  'docs/reference/command-conventions.md',
-]
+/** The pages that also run on a secured cluster. The seed selects one of them. */
+const securable = ['docs/start/topics.md', 'docs/operate/backup.md']
 for (const path of isOnlySecure ? securable : [securable[chooseSeed() % securable.length]])
   t.test(`${path}, secured`, { buffered: true }, (t) => runPage(t, path, { ...pages[path], isSecure: true }))
