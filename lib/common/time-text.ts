@@ -1,13 +1,22 @@
 /** Parses times and durations from user input and record data. */
 
+const plainTime =
+  /^\d{4}-(?!02-(?:29|3)|(?:0[469]|11)-31)(?:0[1-9]|1[0-2])-(?:0[1-9]|[12]\d|3[01])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d{3})?Z$/
+
+/**
+ * Whether text is certainly a valid time in the most common form, 2026-01-31T12:00:00.000Z, with or without the
+ * fraction. Such texts of equal length sort as their times do. A leap day is left to the full parser.
+ */
+export function isPlainTime(text: string): boolean {
+  return plainTime.test(text)
+}
+
 /**
  * Parses a time into milliseconds since the Unix epoch. Accepts ISO 8601 (UTC by default), a number (see `epochMs`), or
  * a duration before now. Returns undefined for anything else.
  */
 export function parseTime(text: string, nowMs: number): number | undefined {
-  // This is the fast path for the most common form.
-  if (/^\d{4}-\d\d-\d\dT(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d{3})?Z$/.test(text))
-    return isCalendarDay(text) ? Date.parse(text) : undefined
+  if (isPlainTime(text)) return Date.parse(text)
   const trimmed = text.trim()
   const age = shortDurationMs(
     trimmed.replace(/ ago$/, '').replace(/ ?(?:(s)ec(?:ond)?|(m)in(?:ute)?|(h)our|(d)ay)s?$/, '$1$2$3$4'),

@@ -4,6 +4,7 @@ import { booleanOf, isoTimeOf, numberOf, numericOf, timeOf } from './values.ts'
 import { isContainer, isNumeric, type Value } from '../values/value.ts'
 import { epochNanos, nanosOf, timeAt } from '../values/times.ts'
 import { DeclaredNumber, isCountedTime } from '../values/declared-number.ts'
+import { isPlainTime } from '../common/time-text.ts'
 
 /** Gives a string the type that JSON could not express: a time, or a long integer that the parser has quoted. */
 export function typed(value: Value): Value {
@@ -20,14 +21,24 @@ function compareText(left: string, right: string): number {
   return difference || (left < right ? -1 : 1)
 }
 
+/** Compares the values that need no conversion, and returns undefined for all others. */
+function compareDirectly(first: Value, second: Value): number | undefined {
+  if (first === second) return 0
+  if (typeof first === 'number' && typeof second === 'number') return compareNumbers(first, second)
+  if (first instanceof Date && second instanceof Date)
+    return first.getTime() - second.getTime() || nanosOf(first) - nanosOf(second)
+  if (typeof first !== 'string' || typeof second !== 'string' || first.length !== second.length) return undefined
+  return isPlainTime(first) && isPlainTime(second) ? (first < second ? -1 : 1) : undefined
+}
+
 /**
  * Compares two values. Returns null if either is null or they are not comparable. A string is converted if the other
  * value is a number, boolean or time, because JSON data contains `"7"` as often as `7`.
  */
 export function compare(first: Value, second: Value, nowMs: number): number | null {
   if (first === null || second === null) return null
-  if (typeof first === 'number' && typeof second === 'number') return compareNumbers(first, second)
-  if (first === second) return 0
+  const direct = compareDirectly(first, second)
+  if (direct !== undefined) return direct
   const left = typed(first)
   const right = typed(second)
   const byUnit = isCountedTime(left) || isCountedTime(right) ? compareCounts(left, right, nowMs) : undefined
@@ -39,7 +50,7 @@ export function compare(first: Value, second: Value, nowMs: number): number | nu
   if (left instanceof Date || right instanceof Date) {
     const a = timeOf(left, nowMs)
     const b = timeOf(right, nowMs)
-    return a === null || b === null ? null : a.getTime() - b.getTime() || nanosOf(a) - nanosOf(b)
+    return a === null || b === null ? null : compare(a, b, nowMs)
   }
   if (isContainer(left) || isContainer(right))
     return isContainer(left) && isContainer(right) ? compareContainers(left, right) : null
@@ -79,7 +90,8 @@ function rankOf(value: Value): number {
 
 /** The total order for `order by`: numbers, times, strings, objects and arrays, and finally null. */
 export function order(first: Value, second: Value): number {
-  if (typeof first === 'number' && typeof second === 'number') return compareNumbers(first, second)
+  const direct = compareDirectly(first, second)
+  if (direct !== undefined) return direct
   const left = typed(first)
   const right = typed(second)
   // Older records and stored state can have the same field without its declared type.

@@ -3,6 +3,7 @@ import { doubleOf, ExactNumber, type Numeric, parseExact } from '../values/numbe
 import { isContainer, isNumeric, jsonText, type Value } from '../values/value.ts'
 import { CalendarDate, timeOfCount, timeOfText } from '../values/times.ts'
 import { DeclaredNumber, isCountedTime } from '../values/declared-number.ts'
+import { isPlainTime } from '../common/time-text.ts'
 
 /** A query parses the same strings repeatedly: its literals, and the fields of the current record. */
 const recentTimes = new Map<string, Date | null>()
@@ -12,6 +13,7 @@ const maxRecentTimes = 128
 export function isoTimeOf(value: Value): Date | null {
   if (typeof value !== 'string') return value instanceof Date ? value : null
   if (value[4] !== '-' || value[7] !== '-') return null
+  if (isPlainTime(value)) return new Date(value)
   let time = recentTimes.get(value)
   if (time === undefined) {
     if (recentTimes.size >= maxRecentTimes) recentTimes.clear()

@@ -4,6 +4,7 @@ import { booleanOf, isoTimeOf, numberOf, numericOf, timeOf } from './values.ts'
 import { isContainer, isNumeric, jsonText, type Value } from '../values/value.ts'
 import type { Numeric } from '../values/numbers.ts'
 import { DeclaredNumber } from '../values/declared-number.ts'
+import { isPlainTime } from '../common/time-text.ts'
 
 /** Tracks whether a field was read and whether it ever had a value, in order to detect misspelled names. */
 export interface FieldUse {
@@ -87,7 +88,7 @@ export function textOrderCheck(observations: Observations, subject: string): (le
   )
   const [decimal, longInteger] = [/^-?\d+\.\d+$/, /^\d{16,19}$/]
   return (left, right) => {
-    if (typeof left !== 'string' || typeof right !== 'string') return
+    if (typeof left !== 'string' || typeof right !== 'string' || left[4] === '-') return
     const isMisordered = decimal.test(left) && decimal.test(right) && left < right !== Number(left) < Number(right)
     if (isMisordered || (longInteger.test(left) && isoTimeOf(right) !== null)) report([left, right])
   }
@@ -139,6 +140,7 @@ export function typeWatcher(
   /** Some values that need no further check. Most keys repeat. */
   const accepted = new Set<Value>()
   return (value) => {
+    if (typeof value === 'string' ? first === 'time' && isPlainTime(value) : typeof value === first) return value
     if (value === null || accepted.has(value)) return value
     check(previous, value)
     previous = value

@@ -49,8 +49,11 @@ export const exactNumbers: NumberRule = (literal) => {
 }
 
 const token = /"[^"\\]*(?:\\.[^"\\]*)*"|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/g
-/** A double holds every number of up to 15 digits whose exponent has up to two digits. */
-const mayBeLong = /\d[\d.]{15}|\d[eE][+-]?\d{3}/
+/**
+ * A double holds every number of up to 15 digits whose exponent has up to two digits. V8 scans five times as fast for
+ * the repeated class as for a quantifier.
+ */
+const mayBeLong = new RegExp(`${'[\\d.]'.repeat(16)}|\\d[eE][-+\\d]\\d\\d`)
 /** Finds long numbers faster than `token` does, but can also match inside strings. */
 const candidate = /(?<![^:,[\s])-?(?=[\d.]{16}|[\d.]+[eE][+-]?\d{3})\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g
 

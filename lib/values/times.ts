@@ -63,5 +63,5 @@ export function timeOfCount(count: CountedTime): Date | null {
 /** Parses text as `parseTime` does, and keeps the digits after the millisecond. Returns null if it is not a time. */
 export function timeOfText(text: string, nowMs: number): Date | null {
   const ms = parseTime(text, nowMs)
-  return ms === undefined ? null : timeAt(ms, text.length === 24 && text.endsWith('Z') ? 0 : nanosIn(text))
+  return ms === undefined ? null : timeAt(ms, nanosIn(text))
 }

@@ -92,7 +92,7 @@ t.test('readers name the Protobuf message, and writers keep it or warn', async (
     assertMatch(t, (await bench.samsa(...args)).stdout, /message":"Withdrawal"/)
   const [guess, warnings] = [/encoded as "Deposit", but also fits "Withdrawal"/, t.capture(process, 'emitWarning')]
   codec.encode({ sum: 1 })
-  assertMatch(t, warnings.args(), [[guess]])
+  assertMatch(t, warnings.args(), [[guess, 'SamsaWarning']])
   assertMatch(t, (await bench.samsa('produce', 'guessed', 'sum.json', '--subject', 'events-value')).stderr, guess)
   assertMatch(
     t,

@@ -70,9 +70,9 @@ export class Results {
   #cut(limit: number): void {
     const { orderBy } = this.#query
     this.#results.sort((a, b) => {
-      for (const [index, { isDescending }] of orderBy.entries()) {
+      for (let index = 0; index < orderBy.length; index++) {
         const difference = order(a.sort[index] ?? null, b.sort[index] ?? null)
-        if (difference !== 0) return isDescending ? -difference : difference
+        if (difference !== 0) return orderBy[index]?.isDescending === true ? -difference : difference
       }
       return 0
     })
