@@ -9,11 +9,15 @@ const minSeconds = 5
 const read = (): Record<string, number> => JSON.parse(readFileSync(path, 'utf8'))
 
 export function longestFirst(runs: readonly TestRun[], seconds = read()): TestRun[] {
-  return runs.toSorted((a, b) => (seconds[b.name] ?? 0) - (seconds[a.name] ?? 0))
+  // A long test without a recorded duration may be the slowest one.
+  const secondsOf = ({ name }: TestRun): number => seconds[name] ?? (name.endsWith('.long') ? Number.MAX_VALUE : 0)
+  return runs.toSorted((a, b) => secondsOf(b) - secondsOf(a))
 }
 
 export function recordDurations(results: readonly TestResult[]): void {
   const measured = Object.fromEntries(results.map(({ name, seconds }) => [name, Math.round(seconds)]))
-  const entries = Object.entries({ ...read(), ...measured }).filter(([, seconds]) => seconds >= minSeconds)
+  const entries = Object.entries({ ...read(), ...measured }).filter(
+    ([name, seconds]) => seconds >= minSeconds || name.endsWith('.long'),
+  )
   writeFileSync(path, `${JSON.stringify(Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1))), null, 2)}\n`)
 }

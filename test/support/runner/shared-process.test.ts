@@ -52,6 +52,7 @@ t.test('the hooks of a file end before the next file begins', async (t) => {
 
 t.test('long files and files that measure memory run alone, and the longest runs start first', async (t) => {
   const [leaks, long, ...files] = ['leaks', 'a.long', 'b', 'c'].map((name) => `tools/testing/${name}`)
+  t.strictSame(longestFirst(groupFiles([...files, long]), { 'tools/testing': 20 })[0], { name: long })
   t.strictSame(longestFirst(groupFiles([leaks, long, ...files]), { [long]: 9, 'tools/testing': 20 }), [
     { name: 'tools/testing', files },
     { name: long },

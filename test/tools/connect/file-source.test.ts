@@ -101,6 +101,11 @@ t.test('explains why a file cannot be read, and names the setting to change', as
 t.test('handles CSV with a sep= line, duplicate columns, an unclosed quote or UTF-16', async (t) => {
   const csv = { format: 'csv' }
   t.strictSame(await valuesOf('sep=;\r\nid;name\r\n1;"a;b"\r\n', csv), [{ id: '1', name: 'a;b' }])
+  t.strictSame(
+    await valuesOf('\n,\r\nid,name\n1,Ann\n', csv),
+    [{ id: '1', name: 'Ann' }],
+    'empty rows precede the header',
+  )
   const twice = await valuesOf('id,name,name\n1,Ann,Lee\n', csv)
   t.strictSame(twice, [{ id: '1', name: 'Ann', name_2: 'Lee' }], 'duplicate column names are numbered')
   t.equal(

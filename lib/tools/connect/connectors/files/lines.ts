@@ -121,7 +121,9 @@ function parseHeader(start: Buffer, settings: LineSettings): CsvHeader | undefin
   const [separatorLine = '', separator] = /^"?sep=(.)"?\r?\n/i.exec(text) ?? []
   const delimiter = separator ?? Buffer.from(settings['csv.delimiter']).toString('latin1')
   const ends = { isLast: start.length === firstBytes, mayStayOpen: false }
-  const first = csvRecords(text.slice(separatorLine.length), delimiter, ends).next().value
+  const records = csvRecords(text.slice(separatorLine.length), delimiter, ends)
+  let first = records.next().value
+  while (first?.isUnclosed !== true && first?.fields.every((field) => field.trim() === '')) first = records.next().value
   if (first === undefined) return undefined
   if (first.isUnclosed === true) throw new ConfigError(`has an unclosed quote in its header line: ${closeQuote}.`)
   const names = first.fields.map((name) => fieldText(name, settings).trim())
