@@ -1,7 +1,7 @@
 /**
  * `npm run test:clients -- [--kafka] [NAME…]`: installs Kafka clients, and runs each against a new cluster of three
  * nodes. `--kafka` uses Apache Kafka instead of Samsa, which shows whether a failure is the client's fault.
- * `--install-only` runs no tests.
+ * `--install-only` runs no tests. The engines, such as Flink, are large downloads, and run only if they are named.
  */
 import { parseArgs } from 'node:util'
 import { loadCodecs } from '../../../lib/protocol/records/codecs.ts'
@@ -9,6 +9,9 @@ import { installKafka, startKafka } from '../../bench/apache-kafka.ts'
 import { type Cluster, startSamsa } from '../../bench/clusters.ts'
 import { testClientFaults } from './client-faults.ts'
 import { type Client, clients, failedCheck, type Toolchain } from './clients.ts'
+import { installJars } from '../../support/maven.ts'
+import { type Engine, engines } from './engines/engines.ts'
+import { testEngine } from './engines/scenario.ts'
 import type { Command } from './program.ts'
 import { Scenario } from './scenario.ts'
 
@@ -16,9 +19,10 @@ const { values: options, positionals: names } = parseArgs({
   allowPositionals: true,
   options: { kafka: { type: 'boolean' }, 'install-only': { type: 'boolean' } },
 })
-const unknown = names.find((name) => !clients.some((client) => client.name === name))
+const known = [...clients, ...engines].map(({ name }) => name)
+const unknown = names.find((name) => !known.includes(name))
 if (unknown !== undefined) {
-  console.error(`There is no client "${unknown}". The clients are ${clients.map(({ name }) => name).join(', ')}.`)
+  console.error(`There is no client "${unknown}". The clients are ${known.join(', ')}.`)
   process.exit(2)
 }
 
@@ -53,7 +57,20 @@ async function test(client: Client): Promise<void> {
     await report(client, testClientFaults(command, client.timeoutError))
 }
 
-async function report({ name }: Client, steps: AsyncIterable<string>): Promise<void> {
+async function runEngine(engine: Engine): Promise<void> {
+  const libs = await installJars(engine.name, engine.artifacts)
+  if (libs === undefined) throw new Error(`${engine.name} needs a JDK 17 or newer, and Maven.`)
+  if (options['install-only'] === true) return
+  const cluster = await startCluster()
+  await report(engine, testEngine(engine, libs, cluster)).finally(() => cluster.end())
+}
+
+function reportFailure({ name }: Client | Engine, error: unknown): void {
+  console.log(`Failed: ${name}\n${error instanceof Error ? error.stack : String(error)}`)
+  counts.failed++
+}
+
+async function report({ name }: Client | Engine, steps: AsyncIterable<string>): Promise<void> {
   let start = performance.now()
   for await (const step of steps) {
     console.log(`ok ${name}: ${step} (${((performance.now() - start) / 1000).toFixed(1)} s)`)
@@ -70,10 +87,9 @@ for (const client of clients.filter(({ name }) => names.length === 0 || names.in
     counts.skipped++
     continue
   }
-  await test(client).catch((error: unknown) => {
-    console.log(`Failed: ${client.name}\n${error instanceof Error ? error.stack : String(error)}`)
-    counts.failed++
-  })
+  await test(client).catch((error: unknown) => reportFailure(client, error))
 }
+for (const engine of engines.filter(({ name }) => names.includes(name)))
+  await runEngine(engine).catch((error: unknown) => reportFailure(engine, error))
 console.log(`Clients: ${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped`)
 process.exitCode = counts.failed === 0 ? 0 : 1
