@@ -75,7 +75,7 @@ t.test('an application that keeps its results and offsets in a file passes, and 
   ]
   assertMatch(t, await check('ledger-app', program, options), {
     code: 0,
-    stdout: /^orders (\d+) → results \1 .*longest pause about [1-9][^]*GREEN/,
+    stdout: /^orders ([\d,]+) → results \1 .*longest pause about [1-9][^]*GREEN/,
   })
   t.equal(await readFile(marker, 'utf8'), 'once\n')
 })
