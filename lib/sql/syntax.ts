@@ -154,6 +154,11 @@ export function sourcesOf({ source, joins }: Query): readonly Source[] {
   return [source, ...joins.map((join) => join.source)]
 }
 
+/** Whether one of the statements reads an output. */
+export function isIntermediate(output: string, statements: readonly Statement[]): boolean {
+  return statements.some(({ query }) => sourcesOf(query).some(({ topic }) => topic === output))
+}
+
 /** A function call. */
 export type Call = Expression & { readonly kind: 'call' }
 

@@ -13,6 +13,7 @@ import { say } from '../shared/output.ts'
 import { loadPrograms } from '../stream/load-program.ts'
 import { parseHost, principalOf } from './syntax.ts'
 import { upstreamOf } from '../../streams/core/upstream-time.ts'
+import { isIntermediate, type Statement } from '../../../sql/syntax.ts'
 
 interface Rule extends Pick<Acl, 'resourceType' | 'patternType' | 'resourceName' | 'operation'> {
   /** `own`: no other application needs the rule. `former`: only earlier releases created this own rule. */
@@ -85,6 +86,12 @@ function upstreamRules({ steps }: Graph): readonly Rule[] {
     ])
 }
 
+/** A reset reads a table in order to write its tombstones, and deletes the records of an intermediate stream. */
+function resetRules(output: string, statements: readonly Statement[]): readonly Rule[] {
+  if (statements.some(({ topic, kind }) => topic === output && kind === 'table')) return reads(output)
+  return isIntermediate(output, statements) ? scoped('own', rules('topic', output, 'delete')) : []
+}
+
 const requiredRules = {
   async stream(name: string, on: readonly string[]): Promise<readonly Rule[]> {
     if (!existsSync(name)) {
@@ -95,7 +102,8 @@ const requiredRules = {
       return scoped('own', streamRules(name), prefixRules(name))
     }
     if (!/\.sql$/i.test(name)) say(`Executing ${name} to determine its topics.`)
-    return (await loadPrograms(name)).graphs.flatMap((graph) => {
+    const { graphs, statements } = await loadPrograms(name)
+    return graphs.flatMap((graph) => {
       const plan = planOf(graph, () => 1)
       const inputs = plan.parts.flatMap((part) =>
         part.inputs.flatMap(({ kind, topic }) => (kind === 'repartition' ? [] : topic)),
@@ -108,7 +116,7 @@ const requiredRules = {
         ...scoped('former', prefixRules(graph.name)),
         ...inputs.flatMap((topic) => rules('topic', topic, 'read', 'describeConfigs')),
         // The statements of a SQL file already have access to each other's groups and topics.
-        ...(/\.sql$/i.test(name) ? [] : upstreamRules(graph)),
+        ...(statements === undefined ? upstreamRules(graph) : resetRules(graph.name, statements)),
         ...outputTopics(plan).flatMap((topic) => [...writes(topic), ...rules('topic', topic, 'describeConfigs')]),
       ]
     })

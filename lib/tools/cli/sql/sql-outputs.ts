@@ -1,7 +1,7 @@
 /** Decides what a reset does with the outputs of a SQL file, and applies that decision. */
 import { type Range, readRanges } from '../../../client/consumer/ranges.ts'
 import { Progress, say } from '../shared/output.ts'
-import { type Source, sourcesOf, type Statement } from '../../../sql/syntax.ts'
+import { isIntermediate, type Source, sourcesOf, type Statement } from '../../../sql/syntax.ts'
 import { writerOf } from '../../sql/continuous/dataflow.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../../client/admin/offsets.ts'
@@ -76,7 +76,7 @@ export async function planOutputs(
   for (const { topic, kind, query } of statements) {
     const sources = sourcesOf(query)
     const isRebuilt = !keepOutputs && !(await Promise.all(sources.map(isReplayed))).includes(false)
-    const isRead = statements.some((other) => sourcesOf(other.query).some((source) => source.topic === topic))
+    const isRead = isIntermediate(topic, statements)
     const skips = sources.filter((source) =>
       plans.some((plan) => plan.topic === source.topic && (!source.isTable || plan.action !== 'keep')),
     )
@@ -90,13 +90,15 @@ export async function planOutputs(
 export async function resetOutput(cluster: Cluster, { topic, action }: OutputReset, timeoutMs: number): Promise<void> {
   if (action === 'keep') return
   const ranges = await storedRanges(cluster, topic, timeoutMs)
-  if (action === 'tombstone') return deleteRows(cluster, ranges)
   try {
-    for (const { partition, to } of ranges) await deleteRecords(cluster, topic, partition, to, timeoutMs)
+    if (action === 'tombstone') await deleteRows(cluster, ranges)
+    else for (const { partition, to } of ranges) await deleteRecords(cluster, topic, partition, to, timeoutMs)
   } catch (error) {
-    // The topic is compacted, or its records may not be deleted.
+    // The topic is compacted, or the user may not read or delete its records.
     if (!(error instanceof ResponseError) || !/POLICY_VIOLATION|AUTHORIZATION_FAILED/.test(error.error)) throw error
-    say(`samsa: topic "${topic}" cannot be emptied (${error.error}). The file's statements will skip its old records.`)
+    say(
+      `samsa: topic "${topic}" cannot be emptied (${error.error}). Its old results remain, and the file's statements skip them.`,
+    )
   }
 }
 

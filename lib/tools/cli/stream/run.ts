@@ -12,7 +12,7 @@ import { loadPrograms } from './load-program.ts'
 import { runProcesses } from './processes.ts'
 import { startupFailure, warnOfMissingTransactions } from '../shared/startup-failure.ts'
 import { programFailure } from './program-failure.ts'
-import { sourcesOf } from '../../../sql/syntax.ts'
+import { isIntermediate } from '../../../sql/syntax.ts'
 
 /** Runs the application in this process, or in several child processes. */
 export async function streamRun(file: string, flags: StreamRunFlags): Promise<number> {
@@ -38,7 +38,7 @@ export async function streamRun(file: string, flags: StreamRunFlags): Promise<nu
           stateFolder: join(dir, 'streams'),
           hasStandbys: standby,
           acceptsInputs: flags.acceptInputs,
-          requiresOutputs: statements.some(({ query }) => sourcesOf(query).some(({ topic }) => topic === graph.name)),
+          requiresOutputs: isIntermediate(graph.name, statements),
           signal: ended.signal,
           say: (text) => say(`${graph.name}: ${reword(text)}`),
           onRetry: (error) => verbose && say(`${graph.name}: ${error.message} Retrying.`),

@@ -70,7 +70,8 @@ t.test('a stream program runs, trims its repartition topic, and is reset', { buf
     120_000,
   )
   t.equal(await running.stop(), 0)
-  await output(`stream reset revenue.sql --execute --to latest --timeout 60 ${as}`)
+  for (const to of ['earliest', 'latest'])
+    await output(`stream reset revenue.sql --execute --to ${to} --timeout 60 ${as}`)
   t.strictSame(denialsOf('revenue'), [])
   await output('acl allow revenue to read,write revenue-*')
   await output('acl remove revenue to run stream revenue.sql')
