@@ -19,7 +19,7 @@ export function afterEncoding<Entry extends Header>(
   headers: readonly Entry[],
   encoded: { readonly key?: boolean; readonly value?: boolean },
 ): readonly Entry[] {
-  if (headers.length === 0) return headers
+  if (headers.length === 0 || (encoded.key !== true && encoded.value !== true)) return headers
   const isCurrent = (header: Header): boolean => {
     const name = 'key' in header ? header.key : header[0]
     if (name === schemaHeaders.value) return encoded.value !== true

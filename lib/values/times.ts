@@ -24,6 +24,10 @@ export class ExactTime extends Date {
   override toISOString(): string {
     return this.#text
   }
+
+  override toJSON(): string {
+    return this.#text
+  }
 }
 
 /** The result of `::date`: midnight UTC, whose text has no time of day. */

@@ -130,7 +130,8 @@ export class Grouping {
   }
 
   inputOf(row: Row): GroupInput {
-    const input = this.#keys.map((key) => key(row))
+    const input: Value[] = []
+    for (const key of this.#keys) input.push(key(row))
     for (const { of } of this.#calls) input.push(of(row))
     input.push(row.records[0]?.time ?? 0)
     return input

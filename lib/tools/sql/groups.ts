@@ -10,6 +10,8 @@ interface Session extends WindowBounds {
   readonly group: Group
 }
 
+const totalKey = keyOf([])
+
 /** Collects rows into groups. */
 export class Groups {
   readonly #grouping: Grouping
@@ -24,13 +26,13 @@ export class Groups {
     this.#grouping = grouping
     this.#grid = windows === undefined || 'gapMs' in windows ? undefined : windowGrid(windows)
     // A query without grouping keys has one group, even without rows.
-    if (grouping.isTotal) this.#group(keyOf([]))
+    if (grouping.isTotal) this.#group(totalKey)
   }
 
   add(row: Row): void {
     const grouping = this.#grouping
     const input = grouping.inputOf(row)
-    const key = keyOf(grouping.keysOf(input))
+    const key = grouping.isTotal ? totalKey : keyOf(grouping.keysOf(input))
     if (grouping.windows === undefined) grouping.add(this.#group(key), input)
     else if ('gapMs' in grouping.windows) this.#addToSession(key, input, grouping.windows.gapMs)
     else

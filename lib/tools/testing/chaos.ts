@@ -28,9 +28,10 @@ const faults = faultsIn('command', 'testCluster')
 export async function act(
   nodes: TestNodes,
   action: string,
-  target: string,
+  given: string | NodeId,
   options: FaultOptions & { readonly for?: string },
 ): Promise<void> {
+  const target = String(given)
   const repair = repairs.find((name) => name === action)
   const resolve = (): Promise<string> => withCoordinatorId(nodes, target)
   if (repair !== undefined) {

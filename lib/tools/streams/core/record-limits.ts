@@ -38,7 +38,7 @@ export class RecordLimits {
   /** Throws RecordSizeError if an output record is too large. */
   checkRecord({ topic, key, value, headers }: OutputRecord): void {
     let length = (key?.length ?? 0) + (value?.length ?? 0)
-    for (const [name, content] of headers) length += name.length + (content?.length ?? 0) + 2
+    for (const header of headers) length += header[0].length + (header[1]?.length ?? 0) + 2
     if (length <= this.#safeLength) return
     const parts = [key, value, ...headers.flat()]
     this.#check(

@@ -68,6 +68,7 @@ const suggested: Readonly<Record<string, { readonly test: string; readonly files
   'stream reset': {
     test: records,
     files: [
+      'tools/streams/worker/input-identities.ts',
       'tools/streams/worker/internal-topics.ts',
       'tools/streams/worker/lost-offsets.ts',
       'tools/streams/worker/state-shapes.ts',
