@@ -8,6 +8,7 @@ import { formatTypes, parseTypes } from '../../lib/values/types.ts'
 import { FetchedRecord } from '../../lib/sql/fetched-record.ts'
 import { jsonText } from '../../lib/values/value.ts'
 import { assertMatch, assertThrows } from '../support/assertions.ts'
+import { transformChain } from '../../lib/tools/connect/transforms/chain.ts'
 
 const types = {
   value: {
@@ -145,4 +146,24 @@ t.test('exact numbers pass through keys, repartition topics and state', async (t
     run.read('out').map(({ key, value }) => [key, String(codec.encode(value))]),
     orders,
   )
+})
+
+t.test("the outbox router reads a time without a zone as UTC, whatever the worker's zone", async (t) => {
+  const zone = process.env['TZ']
+  t.teardown(() => (zone === undefined ? delete process.env['TZ'] : (process.env['TZ'] = zone)))
+  process.env['TZ'] = 'America/New_York'
+  const config = {
+    transforms: 'route',
+    'transforms.route.type': 'io.debezium.transforms.outbox.EventRouter',
+    'transforms.route.table.field.event.timestamp': 'at',
+  }
+  const { apply } = transformChain(new Map(Object.entries(config)), t.fail)
+  for (const at of ['2024-07-01T12:00:00', '2024-07-01 14:00+02', 'July 1, 2024 12:00', 'July 1, 2024 08:00 EDT']) {
+    const after = { id: '1', aggregatetype: 'order', aggregateid: '1', payload: 'x', at }
+    t.equal(
+      apply({ topic: 'rows', key: { data: null }, value: { data: { op: 'c', after } } }).timestamp,
+      1_719_835_200_000,
+      at,
+    )
+  }
 })

@@ -80,7 +80,7 @@ t.test('chains equal DuckDB in a trial', async (t) => {
   }
 })
 
-t.test('chains equal DuckDB in a cluster, also if their last statements start first and alone', async (t) => {
+t.test('chains equal DuckDB in a cluster, even if a later statement starts first and alone', async (t) => {
   const [bench, expected] = [await openWorkbench(), await expectedRows()]
   t.teardown(() => bench.close())
   await bench.topics(3, ...Object.keys(events), ...sql(file).map(({ graph }) => graph.name))

@@ -5,6 +5,7 @@ import { once } from 'node:events'
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:https'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import t from 'tap'
 import { clientDeps } from '../../../lib/client/api/open-cluster.ts'
 import { Connection } from '../../../lib/client/connection.ts'
@@ -187,6 +188,8 @@ t.test('HTTP works during each step of enabling security, and after a CA rotatio
 
   const renewed = await other.sign('/CN=node', 'renewed')
   writeFileSync(trusted, readFileSync(authority.path, 'utf8') + readFileSync(other.path, 'utf8'))
+  // A node uses the files that it has read for up to a second, and must trust the new CA before a peer presents it.
+  await sleep(1100)
   copyFileSync(renewed, keys)
   const ssl = { ca: readFileSync(other.path) }
   for (const id of [2, 3])
