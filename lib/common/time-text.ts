@@ -5,7 +5,7 @@ const plainTime =
 
 /**
  * Whether text is certainly a valid time in the most common form, 2026-01-31T12:00:00.000Z, with or without the
- * fraction. Such texts of equal length sort as their times do. A leap day is left to the full parser.
+ * fraction. Such strings of equal length sort as their times do. A leap day is left to the full parser.
  */
 export function isPlainTime(text: string): boolean {
   return plainTime.test(text)

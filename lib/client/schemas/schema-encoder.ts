@@ -50,7 +50,7 @@ export class SchemaEncoder {
     this.#message = message
   }
 
-  /** Encodes a value. `message` applies if the encoder has no Protobuf message of its own. Throws ValueError. */
+  /** Encodes a value. `message` applies unless the encoder was given a Protobuf message. Throws ValueError. */
   encode(value: Json, warn?: EncoderWarning, message?: string): Buffer {
     return withPrefix(this.id, this.schema.encode(value, this.#message ?? message, this.#doubts.reportTo(warn)))
   }
