@@ -114,6 +114,6 @@ t.test('no record is skipped or committed early, despite abandoned polls, seeks 
     if (killed !== undefined) await cluster.chaos('start', String(killed))
   }
   await until('all records are delivered', async () => (await actions.poll(), positions.join() === ends.join()))
-  t.pass(`${ends[0] + ends[1]} records`)
+  t.equal(positions.join(), ends.join(), `all ${ends[0] + ends[1]} records were delivered`)
   await ask('DELETE', instance)
 })
