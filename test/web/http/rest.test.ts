@@ -118,6 +118,13 @@ t.test('consumes manually assigned partitions', async (t) => {
   t.strictSame((await c('GET', '/records?timeout=60000')).json, [record])
   t.equal((await c('POST', '/positions', { offsets: [{ topic: 'orders', partition: 1, offset: 0 }] })).status, 204)
   t.strictSame((await c('GET', '/records?timeout=60000')).json, [record])
+  const seekTo = (timestamp) => c('POST', '/positions', { offsets: [], timestamps: [{ ...partitions[0], timestamp }] })
+  await seekTo('2020-01-01T00:00:00Z')
+  t.strictSame((await c('GET', '/records?timeout=60000')).json, [record])
+  await seekTo('2020-01-01T00:00:00Z')
+  t.equal((await seekTo('2200-01-01T00:00:00Z')).status, 204)
+  t.strictSame((await c('GET', '/records?timeout=100')).json, [], 'a later time than all records selects the end')
+  t.equal((await seekTo('soon')).status, 400)
   assertMatch(t, await c('POST', '/positions/end', { partitions: [{ topic: 'orders', partition: 0 }] }), {
     status: 409,
   })
@@ -196,6 +203,6 @@ t.test('honours the options of a consumer, and rejects a commit that it would mi
   t.strictSame((await c('GET', '/offsets', { partitions: [position] })).json, { offsets: [] })
   const other = [{ ...position, partition: 1 }]
   await c('POST', '/assignments', { partitions: other })
-  t.equal((await c('POST', '/positions', { offsets: other })).status, 204, 'a new assignment is in effect at once')
+  t.equal((await c('POST', '/positions', { offsets: other })).status, 204, 'a new assignment is in effect immediately')
   await c('DELETE', '')
 })

@@ -1,8 +1,15 @@
 /** The consumer routes of the Kafka REST Proxy API (v2). Clients create, subscribe and poll in separate requests. */
 import { type Context, Hono } from 'hono'
 import * as v from 'valibot'
-import { earliestTimestamp, latestTimestamp, listOffsets } from '../../../client/admin/offsets.ts'
+import {
+  earliestTimestamp,
+  latestTimestamp,
+  listOffsets,
+  type OffsetQuery,
+  type OffsetResult,
+} from '../../../client/admin/offsets.ts'
 import type { Millis } from '../../../common/ids.ts'
+import { timeOfText } from '../../../values/times.ts'
 import { body, numberText, query, whole } from '../input.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import { RestConsumer } from './consumer.ts'
@@ -44,6 +51,15 @@ const position = v.object({
   partition: whole(0),
   offset: whole(0),
   metadata: v.optional(v.nullable(v.string())),
+})
+const instant = v.pipe(
+  v.string(),
+  v.transform((text) => timeOfText(text, NaN)?.getTime() ?? -1),
+  v.minValue(0, 'Expected a time such as 2026-01-31T12:00:00Z.'),
+)
+const seeking = v.looseObject({
+  offsets: v.nullish(v.array(position)),
+  timestamps: v.nullish(v.array(v.object({ ...partition.entries, timestamp: instant }))),
 })
 const subscription = v.looseObject({
   topics: v.optional(v.array(v.string())),
@@ -110,7 +126,12 @@ function addTopicChoice(routes: Hono, kafka: Kafka, instances: Instances): void 
   )
 
   routes.post(`${instance}/positions`, async (context) => {
-    instances.get(context).seek((await body(context, v.object({ offsets: v.array(position) }))).offsets)
+    const consumer = instances.get(context)
+    const request = await body(context, seeking)
+    rejectMisspelled(Object.keys(request), Object.keys(seeking.entries))
+    const { offsets, timestamps } = request
+    if (!offsets && !timestamps) throw unprocessable('Expected "offsets" or "timestamps".')
+    consumer.seek([...(offsets ?? []), ...(await positionsAt(kafka, timestamps ?? []))])
     return done(context)
   })
   for (const [edge, timestamp] of [
@@ -123,6 +144,18 @@ function addTopicChoice(routes: Hono, kafka: Kafka, instances: Instances): void 
       return done(context)
     })
   }
+}
+
+/** Returns the offset of the first record at or after each time, or else the end of its partition. */
+async function positionsAt({ cluster }: Kafka, times: readonly OffsetQuery[]): Promise<readonly OffsetResult[]> {
+  // The ends are read first, so that a record that arrives in between is not skipped.
+  const ends = await listOffsets(
+    cluster,
+    times.map((time) => ({ ...time, timestamp: latestTimestamp })),
+    timeoutMs,
+  )
+  const matches = await listOffsets(cluster, times, timeoutMs)
+  return matches.map((match, index) => (match.offset < 0 ? (ends[index] ?? match) : match))
 }
 
 /** Adds the routes for records and committed offsets. */
