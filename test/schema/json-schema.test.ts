@@ -73,3 +73,36 @@ t.test('notices a change behind an unchanged reference', async (t) => {
   const findings = checkCompatibility(next, { version: 1, schema: old }, { level: 'BACKWARD', isLenient: false })
   assertMatch(t, findings, [{ severity: 'error', message: containing('"contains"') }])
 })
+
+t.test('judges unevaluated members as the validator does', async (t) => {
+  const [text, number] = [{ type: 'string' }, { type: 'number' }]
+  const $schema = 'https://json-schema.org/draft/2020-12/schema'
+  const families = [
+    {
+      values: ['{"a":"x"}', '{"a":1}', '{"b":"x"}', '{"b":1}'],
+      of: (a, rest) => ({ properties: { a }, unevaluatedProperties: rest }),
+    },
+    {
+      values: ['["x"]', '[1]', '["x","x"]', '["x",1]', '[1,"x"]', '[1,1]'],
+      of: (first, rest) => ({ prefixItems: first && [first], unevaluatedItems: rest }),
+    },
+  ]
+  const accepts = (schema, value) => {
+    try {
+      return encoded(schema, value).length > 0
+    } catch {
+      return false
+    }
+  }
+  for (const { values, of } of families) {
+    const all = [undefined, text, number].flatMap((own) => [false, text, number].map((rest) => of(own, rest)))
+    const misjudged = all
+      .flatMap((old) => all.map((next) => [old, next]))
+      .filter((pair) => {
+        const [old, next] = pair.map((keywords) => parse({ $schema, ...keywords }))
+        const findings = checkCompatibility(next, { version: 1, schema: old }, { level: 'BACKWARD', isLenient: false })
+        return findings.length > 0 !== values.some((value) => accepts(old, value) && !accepts(next, value))
+      })
+    t.strictSame(misjudged, [])
+  }
+})

@@ -8,7 +8,7 @@ import { PairComparisons } from '../limits.ts'
 import type { Comparison, Finding } from '../types.ts'
 import type { Keywords, SchemaDocument, Subschema } from './document.ts'
 import { subschemasOf } from './keywords.ts'
-import { anything, keywordsOf, nothing, Structures } from './structure.ts'
+import { anything, keywordsOf, nothing, Structures, withoutUnevaluated } from './structure.ts'
 
 /** Whether the reader's value of a keyword accepts everything that the writer's value accepts. */
 type Accepts = (reader: unknown, writer: unknown) => boolean
@@ -127,7 +127,10 @@ class JsonComparison {
         ),
       ]
     if (written.kind !== 'plain') return written.parts.flatMap((part) => this.schemas(reader, part, path))
-    if (read.kind === 'plain') return this.#plain(reader, writer, path)
+    if (read.kind === 'plain') {
+      const [flatReader, flatWriter] = [reader, writer].map(withoutUnevaluated)
+      return flatReader && flatWriter ? this.#plain(flatReader, flatWriter, path) : this.#plain(reader, writer, path)
+    }
     const likely = read.parts.filter(
       ({ type }) => type === undefined || Array.isArray(type) || acceptsType(type, writer),
     )

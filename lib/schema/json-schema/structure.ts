@@ -12,6 +12,26 @@ export function keywordsOf(schema: Subschema | undefined): Keywords {
   return schema === false ? nothing : schema === true || schema === undefined ? anything : schema
 }
 
+/** Marks the own keywords of a subschema that also has references or combinations. */
+const hasSiblings = Symbol('hasSiblings')
+
+/**
+ * Replaces the `unevaluated…` keywords with their equivalents for additional members. Returns undefined if other
+ * subschemas can evaluate members too, because there is no equivalent then.
+ */
+export function withoutUnevaluated(schema: Keywords): Keywords | undefined {
+  const { unevaluatedProperties: additionalProperties, unevaluatedItems: rest, ...own } = schema
+  if ((additionalProperties ?? rest) === undefined) return schema
+  const evaluators = [hasSiblings, 'if', 'contains', 'dependentSchemas', '$recursiveRef', '$dynamicRef']
+  if (evaluators.some((keyword) => keyword in schema)) return undefined
+  return {
+    additionalProperties: additionalProperties ?? true,
+    items: rest ?? true,
+    additionalItems: rest ?? true,
+    ...own,
+  }
+}
+
 export type Structure =
   | { readonly kind: 'plain' }
   | { readonly kind: 'allOf' | 'anyOf' | 'oneOf'; readonly parts: readonly Keywords[] }
@@ -97,7 +117,12 @@ export class Structures {
     if (anyOf !== undefined) parts.push(this.#alternatives('anyOf', anyOf))
     if (oneOf !== undefined) parts.push(this.#alternatives('oneOf', oneOf))
     if (parts.length > 0)
-      return { kind: 'allOf', parts: Object.keys(own).some((key) => constraint.test(key)) ? [own, ...parts] : parts }
+      return {
+        kind: 'allOf',
+        parts: Object.keys(own).some((key) => constraint.test(key))
+          ? [{ ...own, [hasSiblings]: true }, ...parts]
+          : parts,
+      }
     if (!Array.isArray(schema.type)) return { kind: 'plain' }
     // A value has only one type, so these alternatives exclude each other.
     return { kind: 'oneOf', parts: schema.type.map((type) => ({ ...own, type })) }
