@@ -5,6 +5,7 @@ import { ValueError } from '../../schema/errors.ts'
 import type { ClientOptions } from '../api/client-options.ts'
 import { Lifetime } from '../api/lifetime.ts'
 import { openCluster } from '../api/open-cluster.ts'
+import { watchId } from './id-watch.ts'
 import { openRegistry, registryTimeoutMs } from './open-registry.ts'
 import { RegistryClient, type SchemaJson, subjectPath, type VersionJson } from './registry-client.ts'
 import { SchemaDecoder } from './schema-decoder.ts'
@@ -54,6 +55,8 @@ export async function openCodec(settings: CodecSettings) {
     await decoder.load([opened.id, ...(await versionIds(registry, subject))], subject)
     return opened
   })
+  const requireSameId =
+    encoder && (await lifetime.during(() => watchId(registry, encoder.id, subject ?? '', systemClock)))
   // Without a chosen version, the program may also expect the fields of other versions.
   const reading = encoder && { schema: encoder.schema, keepsWritten: (schema ?? version) === undefined }
   const parse = jsonParser(settings.exact, 'schemaCodec({ exact: true })', bigIntegers)
@@ -76,6 +79,7 @@ export async function openCodec(settings: CodecSettings) {
     [schemaReader]: reader,
     encode(value: unknown): Buffer {
       if (encoder === undefined) throw new TypeError('A schema codec needs the option "subject" to encode values.')
+      requireSameId?.()
       const decodedAs = messages.get(value as object)
       const own = decodedAs !== undefined && encoder.schema.hasMessage?.(decodedAs) === true ? decodedAs : undefined
       return encoder.encode(jsonOfValue(value), (text) => warn(`Subject "${subject}": ${text}`), own)

@@ -19,7 +19,7 @@ const entryOverheadBytes = 200
 /** An unknown id is looked up again after this time, because its schema may have been imported since. */
 const problemLifetimeMs: Millis = 10_000
 /** A schema is confirmed after this time, because a registry that was deleted and recreated assigns its ids again. */
-const schemaLifetimeMs: Millis = 10_000
+export const schemaLifetimeMs: Millis = 10_000
 /** Readers continue with the cached schema if the registry does not respond in this time. */
 const confirmationMs: Millis = 500
 

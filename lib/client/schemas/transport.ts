@@ -7,7 +7,8 @@ import type { Cluster } from '../cluster.ts'
 import { checkCode, ClientError, isTransient } from '../errors.ts'
 import { sendHttp, withoutCredentials } from '../http/send.ts'
 import type { HttpSend } from '../http/types.ts'
-import { type RegistryRequest, type RegistryResponse, type RegistryTransport, registryUrls } from './requests.ts'
+import { type RegistryRequest, type RegistryTransport, registryUrls } from './requests.ts'
+import { type RetryingSend, sendRepeatably } from './retried-deletions.ts'
 
 /** The media type of the REST API. */
 export const registryMediaType = 'application/vnd.schemaregistry.v1+json'
@@ -18,7 +19,7 @@ export const registryMediaType = 'application/vnd.schemaregistry.v1+json'
  */
 export function clusterTransport(cluster: Cluster, timeoutMs: Millis): RegistryTransport {
   const transport = new ClusterTransport(cluster, timeoutMs)
-  return (request) => transport.request(request)
+  return (request) => sendRepeatably(request, (sent) => transport.request(sent))
 }
 
 /** Returns a transport to the registry that belongs to a cluster: its separate registry, or else the built-in one. */
@@ -43,19 +44,22 @@ class ClusterTransport {
     this.#timeoutMs = timeoutMs
   }
 
-  request(request: RegistryRequest): Promise<RegistryResponse> {
+  request(request: RegistryRequest): ReturnType<RetryingSend> {
+    let attempts = 0
     const closedBy = new Set<NodeId>()
-    const attempt = async (): Promise<RegistryResponse> => {
+    const attempt = async (): ReturnType<RetryingSend> => {
+      attempts++
       let brokerId = this.#leader ?? (await this.#chooseBroker(closedBy))
       this.#leader = undefined
       let response = await this.#send(brokerId, request, closedBy)
       if (response.status === 0 && response.leaderId >= 0 && response.leaderId !== brokerId) {
+        attempts++
         brokerId = response.leaderId
         response = await this.#send(brokerId, request, closedBy)
       }
       if (response.status === 0) checkCode(response.errorCode, response.address, response.errorMessage)
       this.#leader = brokerId
-      return { status: response.status, body: response.body.toString() }
+      return { status: response.status, body: response.body.toString(), attempts }
     }
     return this.#cluster.retry(this.#timeoutMs, attempt, isTransient)
   }
