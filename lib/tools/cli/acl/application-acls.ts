@@ -161,7 +161,10 @@ const requiredRules = {
     ]
   },
 
-  'mirror-target': mirrorTargetRules,
+  /** `mirror reset` deletes a copy. That permission is granted only for topics that the operator has listed. */
+  async 'mirror-target'(group: string, on: readonly string[]): Promise<readonly Rule[]> {
+    return [...(await mirrorTargetRules(group, on)), ...on.flatMap((topic) => rules('topic', topic, 'delete'))]
+  },
 
   /** The target's rules include the source's, so this kind works on both clusters. */
   mirror(group: string, on: readonly string[]): Promise<readonly Rule[]> {

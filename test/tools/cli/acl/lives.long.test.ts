@@ -9,9 +9,10 @@ import { commandsWith } from '../../../support/commands.ts'
 import { patientDetectors, setOptions } from '../../../support/failure-detectors.ts'
 import { program, removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 import { until } from '../../../support/waiting.ts'
+import { postgresVersion, startPostgres } from '../../connect/databases.ts'
 
 // The stream programs wait half a minute for their first cleanup.
-t.jobs = 4
+t.jobs = 5
 const cwd = await temporaryFolder()
 const { output, run } = commandsWith(() => ({ cwd }))
 const write = (name: string, text: string): void => writeFileSync(join(cwd, name), text)
@@ -117,7 +118,7 @@ t.test('connectors run, and one keeps running after the removal of another', { b
   t.strictSame(denialsOf('worker'), [])
 })
 
-t.test('a mirror copies and cuts over without write access to its source', { buffered: true }, async (t) => {
+t.test('a mirror copies, is reset and cuts over without write access to its source', { buffered: true }, async (t) => {
   await Promise.all([createUser('reader'), createUser('writer', 'target'), output('topic create exact renumbered')])
   for (const topic of ['exact', 'renumbered']) {
     await output(`produce ${topic}`, 'a\nb')
@@ -134,9 +135,71 @@ t.test('a mirror copies and cuts over without write access to its source', { buf
   await mirror('run --topics renumbered --exit-at-end')
   await output('acl allow writer to alter cluster --dir target')
   await mirror('run --topics exact --exit-at-end --keep-offsets')
+  await mirror('reset --topics exact --yes')
+  await mirror('run --topics exact --exit-at-end --keep-offsets')
   await mirror('status --topics exact')
   await mirror('cutover --topics exact --yes --quiet-period 0.1')
   for (const topic of ['exact', 'renumbered'])
     t.equal(await output(`consume ${topic} --group of-${topic} -n 1 --dir target`), 'b\n')
   t.strictSame([...denialsOf('reader'), ...denialsOf('writer', 'target')], [])
 })
+
+const skip = postgresVersion === 0 && 'PostgreSQL is not installed'
+t.test(
+  'database connectors copy a table with registered schemas, and are deleted',
+  { buffered: true, skip },
+  async (t) => {
+    const [as, server] = await Promise.all([createUser('copier', 'target'), startPostgres()])
+    const database = await server.connect()
+    t.teardown(() => database.close().finally(() => server.stop()))
+    await database.run('create table items (id int primary key, name text)')
+    await database.run("insert into items values (1, 'tea')")
+    const avro = Object.fromEntries(
+      ['key', 'value'].map((part) => [`${part}.converter`, 'io.confluent.connect.avro.AvroConverter']),
+    )
+    const configs = {
+      capture: {
+        'connector.class': 'io.debezium.connector.postgresql.PostgresConnector',
+        'database.hostname': '127.0.0.1',
+        'database.port': String(server.port),
+        'database.dbname': 'postgres',
+        'database.user': 'postgres',
+        'topic.prefix': 'shop',
+        'table.include.list': 'public.items',
+        transforms: 'unwrap',
+        'transforms.unwrap.type': 'io.debezium.transforms.ExtractNewRecordState',
+      },
+      copy: {
+        'connector.class': 'io.confluent.connect.jdbc.JdbcSinkConnector',
+        topics: 'shop.public.items',
+        'connection.url': server.url,
+        'table.name.format': 'copies',
+        'insert.mode': 'upsert',
+        'pk.mode': 'record_key',
+        'auto.create': 'true',
+      },
+    }
+    // The other cluster has its own workers, which would share these connectors.
+    for (const [name, config] of Object.entries(configs)) {
+      write(`${name}.json`, JSON.stringify({ name, config: { ...config, ...avro } }))
+      await output(`acl allow copier to run connect ${name}.json --dir target`)
+    }
+    const port = await freePort()
+    const running = await start(t, `connect run capture.json copy.json --port ${port} ${as}`)
+    const awaitRows = (count) =>
+      until(
+        `${count} rows are copied`,
+        async () =>
+          denialsOf('copier', 'target').length > 0 ||
+          (await database.run('select * from copies').catch(() => undefined))?.rows.length === count,
+      )
+    await awaitRows(1)
+    await database.run("insert into items values (2, 'coffee')")
+    await awaitRows(2)
+    for (const name of Object.keys(configs))
+      for (const command of ['pause', 'resume', 'restart', 'delete'])
+        await output(`connect ${command} ${name} --url http://127.0.0.1:${port} --timeout 60`)
+    t.equal(await running.stop(), 0)
+    t.strictSame(denialsOf('copier', 'target'), [])
+  },
+)
