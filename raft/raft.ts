@@ -21,6 +21,7 @@ import {
   handleEndEpochRequest,
   handleFetchResponse,
   handleFetchSnapshotResponse,
+  loseLeader,
   sendFetch,
   tickFollower,
   tickUnattached,
@@ -222,6 +223,12 @@ export class Raft {
       options.graceTicks + 1 + this.#state.random.below(options.graceTicks + 1),
     )
     role.fetchTicks = undefined
+  }
+
+  /** Reports that a node has exited. If it was the leader, its followers do not wait for it any longer. */
+  exited(peer: NodeId): void {
+    const { role } = this.#state
+    if (role.kind === 'follower' && role.leader.id === peer) loseLeader(this.#state, role)
   }
 
   /**

@@ -20,6 +20,17 @@ export function handleVoteRequest(state: State, from: ReplicaKey, request: VoteR
     granted: granted && !state.isUnverified,
     ...(granted && state.isUnverified ? { grantedUnverified: true } : {}),
   })
+  if (request.epoch === state.epoch && request.preVote) repeatPreVote(state, from, request.position)
+}
+
+/**
+ * Asks a voter with a shorter log for its pre-vote again. That voter may have rejected the first request as a follower,
+ * but its own request shows that it has lost the leader since. Without this, the election would wait for the retry.
+ */
+function repeatPreVote(state: State, voter: ReplicaKey, position: Position): void {
+  if (state.role.kind !== 'prospective' || isUpToDate(position, state.log.position)) return
+  if (state.role.refused.delete(voter.id))
+    send(state, voter, { type: 'voteRequest', epoch: state.epoch, preVote: true, position: state.log.position })
 }
 
 /**

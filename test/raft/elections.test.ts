@@ -206,3 +206,13 @@ t.test('a replica without a leader asks each other voter, bootstrap node and con
     deepStrictEqual(asked.sort(), [...peers].flatMap((id) => Array(12 / peers.size).fill(id)).sort())
   })
 })
+
+t.test('a voter that rejected a pre-vote is asked again when it stands with a shorter log', async (t) => {
+  await checkCombinations(t, { hasRejected: booleans, isShorter: booleans }, ({ hasRejected, isShorter }) => {
+    const replica = replicaIn('prospective')
+    if (hasRejected) replica.receive(3, 'voteResponse', { granted: false, preVote: true })
+    const request = { preVote: true, position: isShorter ? { offset: 0, epoch: 0 } : position }
+    const sent = replica.receive(3, 'voteRequest', request)
+    deepStrictEqual(sent.length, hasRejected && isShorter ? 2 : 1)
+  })
+})

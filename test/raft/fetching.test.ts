@@ -42,6 +42,14 @@ t.test('only the loss of the connection to the leader shortens the fetch timeout
   })
 })
 
+t.test('only the exit of the leader starts an election immediately', async (t) => {
+  await checkCombinations(t, { role: ['follower', 'unattached', 'leader'], peer: [2, 3] }, ({ role, peer }) => {
+    const replica = replicaIn(role)
+    replica.raft.exited(peer)
+    deepStrictEqual(replica.raft.role.kind, role === 'follower' && peer === 2 ? 'prospective' : role)
+  })
+})
+
 t.test('a download accepts only the response for its snapshot and position', async (t) => {
   const choices = { endOffset: [8, 9], epoch: [3, 4], bytePosition: [0, 10], result: [chunk, { kind: 'notLeader' }] }
   await checkCombinations(t, choices, ({ endOffset, epoch, bytePosition, result }) => {

@@ -77,6 +77,12 @@ export class BrokerSessions {
     if (session !== undefined) session.disconnectedMs ??= nowMs
   }
 
+  /** Ends the grace period of a broker whose process has exited. */
+  exited(brokerId: NodeId): void {
+    const session = this.#sessions.get(brokerId)
+    if (session !== undefined) session.disconnectedMs = -Infinity
+  }
+
   /** Records that most brokers cannot reach a broker, which halves the time for its first heartbeat again. */
   suspect(brokerId: NodeId): void {
     const session = this.#sessions.get(brokerId)

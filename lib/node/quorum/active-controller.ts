@@ -9,7 +9,7 @@
 import { ApiError } from '../../common/errors.ts'
 import type { Epoch, Millis, NodeId, Offset } from '../../common/ids.ts'
 import type { Clock, Logger, Random, Timer } from '../../common/deps.ts'
-import type { BrokerConfig } from '../../config/resolve.ts'
+import { type BrokerConfig, explicit } from '../../config/resolve.ts'
 import { activationRecords } from '../controller/activation.ts'
 import { maxElections } from '../controller/balance-leaders.ts'
 import type {
@@ -159,6 +159,11 @@ export class ActiveController {
   disconnected(nodeId: NodeId): void {
     this.#versions.disconnected(nodeId)
     this.#sessions.disconnected(nodeId)
+  }
+
+  /** Called when a node is known to have exited. A grace period that the operator has set still applies. */
+  exited(nodeId: NodeId): void {
+    if (!this.#options.config[explicit].has('samsa.broker.disconnect.grace.ms')) this.#sessions.exited(nodeId)
   }
 
   /** Deactivates the controller permanently. */

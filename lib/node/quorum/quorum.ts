@@ -16,6 +16,8 @@ import { decodeOutcome, encodeRequest, type RequestOutcome } from './controller-
 import { noMajority } from './no-majority.ts'
 import type { MetadataReplica } from './replica-types.ts'
 import { type Detour, Detours } from './detours.ts'
+import { peerAddressOf } from '../metadata/peer-address.ts'
+import { ExitProbes } from './exit-probes.ts'
 import { IncomingRequests } from './incoming-requests.ts'
 import { mayHaveActed, outcomeOfRetry, requestForRetry, requestWithRetries } from './retried-requests.ts'
 import type { ChangeOrigin, Decided, HistoryEntry, LocalQuorumStatus, MetadataListener, Quorum } from './types.ts'
@@ -30,6 +32,8 @@ import { addressOf, type PendingRequest } from './pending-request.ts'
 export interface QuorumOptions {
   readonly nodeId: NodeId
   readonly incarnationId: Uuid
+  /** The name of the listener at which nodes accept connections from other nodes. */
+  readonly peerListener: string
   /** Default timeout of requests. */
   readonly requestTimeoutMs: Millis
 }
@@ -114,6 +118,7 @@ export class ClusterQuorum implements NodeQuorum {
     this.#deps = deps
     const { replica, controller } = deps
     const incoming = new IncomingRequests(deps, this.#repeated)
+    const probes = new ExitProbes(deps.peers, (nodeId) => peerAddressOf(nodeId, options.peerListener, replica.image))
     this.handlers = {
       message: (from, service, payload) => {
         if (service === 'raft') replica.message(from, payload)
@@ -124,13 +129,17 @@ export class ClusterQuorum implements NodeQuorum {
       },
       connected: (peer) => {
         this.#disconnected.delete(peer.nodeId)
+        probes.connected(peer.nodeId)
         replica.connected(peer.nodeId)
         controller.connected(peer)
       },
-      disconnected: (nodeId) => {
+      disconnected: (nodeId, _, cause) => {
         if (replica.status().voters.some(({ id }) => id === nodeId)) this.#disconnected.add(nodeId)
         replica.disconnected(nodeId)
         controller.disconnected(nodeId)
+        if (probes.disconnected(nodeId, cause) !== 'exited') return
+        replica.exited(nodeId)
+        controller.exited(nodeId)
       },
     }
   }

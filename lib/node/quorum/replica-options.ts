@@ -29,8 +29,8 @@ export interface ReplicaTimes {
 }
 
 /**
- * The default timeouts, which suit one machine or one rack. A killed leader is replaced in about 0.2 s and a hung
- * leader in 1 to 1.3 s. An idle follower fetches two or three times a second.
+ * The default timeouts, which suit one machine or one rack. A hung leader is replaced in 1 to 1.3 s. An idle follower
+ * fetches two or three times a second.
  */
 export const defaultReplicaTimes: ReplicaTimes = {
   tickMs: 20,

@@ -67,6 +67,8 @@ export interface MetadataReplica {
   connected(nodeId: NodeId): void
   /** Called when the last connection to a node has closed, or connecting to it failed. */
   disconnected(nodeId: NodeId): void
+  /** Called when a node is known to have exited. */
+  exited(nodeId: NodeId): void
   /** Stops the replica. Resolves when the current disk write has ended. */
   close(): Promise<void>
 }

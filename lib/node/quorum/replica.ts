@@ -269,6 +269,10 @@ class Replica implements MetadataReplica {
     this.#do(() => this.#raft.disconnected(nodeId))
   }
 
+  exited(nodeId: NodeId): void {
+    this.#do(() => this.#raft.exited(nodeId))
+  }
+
   async close(): Promise<void> {
     if (this.#state === 'open') this.#state = 'closed'
     this.#stop('the replica is closed')

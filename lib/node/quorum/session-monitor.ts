@@ -28,6 +28,8 @@ export class SessionMonitor {
   readonly #deps: SessionDeps
   /** Nodes whose last connection has closed. */
   readonly #gone = new Set<NodeId>()
+  /** The nodes among them that are known to have exited. */
+  readonly #exited = new Set<NodeId>()
   #sessions: BrokerSessions | undefined
   #timer: Timer | undefined
 
@@ -41,6 +43,7 @@ export class SessionMonitor {
     const now = this.#deps.clock.monotonic()
     this.#sessions = new BrokerSessions(this.#limits, this.#deps.brokers(), now)
     for (const nodeId of this.#gone) this.#sessions.disconnected(nodeId, now)
+    for (const nodeId of this.#exited) this.#sessions.exited(nodeId)
     this.#schedule()
   }
 
@@ -74,6 +77,7 @@ export class SessionMonitor {
   /** Called when a node has connected. */
   connected(nodeId: NodeId, incarnationId: Uuid): void {
     this.#gone.delete(nodeId)
+    this.#exited.delete(nodeId)
     this.#sessions?.connected(nodeId, incarnationId)
   }
 
@@ -83,6 +87,13 @@ export class SessionMonitor {
     if (nodeId < 0) return
     this.#gone.add(nodeId)
     this.#sessions?.disconnected(nodeId, this.#deps.clock.monotonic())
+    this.#schedule()
+  }
+
+  /** Ends the grace period of a disconnected node. */
+  exited(nodeId: NodeId): void {
+    this.#exited.add(nodeId)
+    this.#sessions?.exited(nodeId)
     this.#schedule()
   }
 

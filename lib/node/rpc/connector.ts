@@ -10,6 +10,7 @@ import type { Clock, Timer } from '../../common/deps.ts'
 import type { PeerLimits } from './deps.ts'
 import { HostLookup } from './host-lookup.ts'
 import type { PeerTransport } from './transport.ts'
+import type { DisconnectCause } from './types.ts'
 
 /** The maximum number of addresses whose timeouts are counted. */
 const maxAddresses = 1000
@@ -91,4 +92,11 @@ export class Connector {
         (error: NodeJS.ErrnoException) => callback(error, []),
       )
   }
+}
+
+/** Classifies a socket error. A host name may have further addresses in a family that this machine cannot use. */
+export function causeOf(error: Error): DisconnectCause {
+  const errors: readonly NodeJS.ErrnoException[] = error instanceof AggregateError ? error.errors : [error]
+  const tried = errors.filter(({ code }) => code !== 'EADDRNOTAVAIL' && code !== 'EAFNOSUPPORT')
+  return tried.length > 0 && tried.every(({ code }) => code === 'ECONNREFUSED') ? 'portClosed' : 'unknown'
 }

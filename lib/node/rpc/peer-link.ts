@@ -120,7 +120,9 @@ export class PeerLink {
     if (other === undefined) {
       const kind = ending.rejected === undefined ? 'unreachable' : 'refused'
       state.queue.fail(kind, `${this.#recipient()}: ${ending.reason}`)
-      this.#owner.lost(this, ending)
+      // An address that also failed while the node was connected, as behind a firewall, proves nothing.
+      const hasFailedBefore = Object.values(this.#channels).some(({ borrows }) => borrows)
+      this.#owner.lost(this, hasFailedBefore ? { ...ending, cause: 'unknown' } : ending)
     } else if (state.dialledWhileConnected) {
       state.borrows = true
       state.queue.flush(other)

@@ -224,13 +224,13 @@ class PeerConnections implements PeerNode, LinkOwner {
   }
 
   /** Called by a link when its last connection has closed, or connecting has failed. */
-  lost(link: PeerLink, { reason }: Ending): void {
+  lost(link: PeerLink, { reason, cause = 'unknown' }: Ending): void {
     const aliases = [...this.#realIds].filter(([, real]) => real === link.nodeId).map(([alias]) => alias)
     for (const alias of aliases) this.#realIds.delete(alias)
     // Remove a link without an address once it is disconnected, so that the ids of unknown peers do not accumulate.
     if (!link.isReachable) this.#links.delete(link.nodeId)
     if (this.#stopped) return
-    for (const nodeId of [link.nodeId, ...aliases]) this.#owner?.handlers.disconnected(nodeId, reason)
+    for (const nodeId of [link.nodeId, ...aliases]) this.#owner?.handlers.disconnected(nodeId, reason, cause)
   }
 
   #canReach({ nodeId }: PeerTarget): boolean {

@@ -1,5 +1,5 @@
 /** Addresses requests to other brokers. */
-import { peerAddressOf } from '../broker/peer-address.ts'
+import { peerAddressOf } from '../metadata/peer-address.ts'
 import type { AskNode } from '../broker/transactions/transaction-coordinator-service.ts'
 import type { PeerService } from '../rpc/types.ts'
 import type { BrokerContext } from './context.ts'

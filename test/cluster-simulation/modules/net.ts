@@ -206,6 +206,11 @@ export class Socket extends Duplex {
     else this.#end()
   }
 
+  /** Resets both ends of the connection, as a firewall can. */
+  resetByNetwork(): void {
+    for (const end of [this, this.#other ?? this]) currentWorld().events.after(0, () => end.#reset(), end.#owner)
+  }
+
   #reset(): void {
     if (!this.destroyed) this.destroy(socketError('ECONNRESET', 'read', this.remotePort))
   }

@@ -38,21 +38,27 @@ const limitMs: Millis = 120_000
 const checkMs: Millis = 100
 const rackOf = (id: NodeId): string => `rack-${id % 3}`
 
-class Scenario {
+export class Scenario {
   readonly world: World
   readonly cluster: SimulatedCluster
   readonly fencedHealthy: NodeId[] = []
   readonly #received = new Map<string, number>()
   #failure: Error | undefined
 
-  constructor(seed: number, nodes: number) {
+  constructor(seed: number, nodes: number, configs: Readonly<Record<string, string>> = {}) {
     const fail = (who: string, error: unknown): void => void (this.#failure ??= new Error(who, { cause: error }))
     this.world = new World(seed, (owner, error) => fail(owner.name, error))
     const shape: Shape = { roles: Array.from({ length: nodes }, (_, at) => (at < 3 ? 'both' : 'broker')), replicas: 3 }
-    this.cluster = new SimulatedCluster(this.world, shape, replicationConfigs(shape), () => undefined, {
-      ended: ({ id }, error) => fail(`node ${id} ended`, error),
-      loggedError: ({ id }, line, error) => fail(`node ${id} logged ${line}`, error),
-    })
+    this.cluster = new SimulatedCluster(
+      this.world,
+      shape,
+      { ...replicationConfigs(shape), ...configs },
+      () => undefined,
+      {
+        ended: ({ id }, error) => fail(`node ${id} ended`, error),
+        loggedError: ({ id }, line, error) => fail(`node ${id} logged ${line}`, error),
+      },
+    )
     this.cluster.racks = this.cluster.nodes.map(({ id }) => rackOf(id))
     const countPeerMessage = (): void => {
       const { name } = this.world.events.current

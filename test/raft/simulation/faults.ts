@@ -107,7 +107,7 @@ export class Faults {
     if (this.#random.chance(0.5)) {
       for (const other of this.#running())
         this.#world.after(this.#random.between(1, 10), () =>
-          this.#world.operate(other, 'disconnected', () => other.raft?.disconnected(node.id)),
+          this.#world.operate(other, 'disconnected', () => this.#reportLoss(other, node.id)),
         )
     }
   }
@@ -210,7 +210,13 @@ export class Faults {
   #reconnect(node: SimulatedNode): void {
     const role = node.raft?.role
     if (role?.kind === 'follower')
-      this.#world.operate(node, 'disconnected', () => node.raft?.disconnected(role.leader.id))
+      this.#world.operate(node, 'disconnected', () => this.#reportLoss(node, role.leader.id))
+  }
+
+  /** An exit is also reported for live nodes, because a firewall can refuse connections too. */
+  #reportLoss({ raft }: SimulatedNode, peer: number): void {
+    raft?.disconnected(peer)
+    if (this.#random.chance(0.5)) raft?.exited(peer)
   }
 
   /** Sends a message from a node of another cluster. */

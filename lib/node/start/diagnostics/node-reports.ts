@@ -4,7 +4,7 @@
  */
 import { ApiError } from '../../../common/errors.ts'
 import type { Millis, NodeId } from '../../../common/ids.ts'
-import { peerAddressOf } from '../../broker/peer-address.ts'
+import { peerAddressOf } from '../../metadata/peer-address.ts'
 import type { Quorum } from '../../quorum/types.ts'
 import { PeerError, type Peers } from '../../rpc/types.ts'
 import type { QuorumSettings } from '../settings.ts'

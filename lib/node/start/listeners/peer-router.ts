@@ -1,7 +1,7 @@
 /** The node's handlers for requests from other nodes. */
 import { unreachable } from '../../../common/assert.ts'
 import type { NodeId } from '../../../common/ids.ts'
-import type { Payload, PeerHandlers, PeerIdentity, PeerService, StreamLink } from '../../rpc/types.ts'
+import type { DisconnectCause, Payload, PeerHandlers, PeerIdentity, PeerService, StreamLink } from '../../rpc/types.ts'
 import type { RelayedRequests } from '../relay/relayed-requests.ts'
 
 /** A listener for connections to other nodes. `disconnected` is also called after each failed attempt to connect. */
@@ -99,9 +99,9 @@ export class PeerRouter implements PeerHandlers {
     for (const listener of this.#listeners) listener.connected(peer.nodeId)
   }
 
-  disconnected(nodeId: NodeId, reason: string): void {
+  disconnected(nodeId: NodeId, reason: string, cause: DisconnectCause): void {
     this.#connected.delete(nodeId)
-    this.#quorum.disconnected(nodeId, reason)
+    this.#quorum.disconnected(nodeId, reason, cause)
     this.#replicas?.disconnected(nodeId)
     for (const listener of this.#listeners) listener.disconnected(nodeId)
   }

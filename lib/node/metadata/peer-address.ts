@@ -1,7 +1,7 @@
 /** Looks up the address at which a node accepts connections from other nodes. */
 import { formatAddress } from '../../common/address.ts'
 import type { NodeId } from '../../common/ids.ts'
-import type { MetadataImage } from '../metadata/image.ts'
+import type { MetadataImage } from './image.ts'
 
 /** Returns the host:port of a node's peer listener, from its broker registration or else from the voter set. */
 export function peerAddressOf(
