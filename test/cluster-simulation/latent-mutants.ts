@@ -67,7 +67,7 @@ export const latentMutants: readonly Mutant[] = [
   {
     name: 'doubtful-broker-serves',
     about: 'a broker whose lease has expired serves requests instead of holding them',
-    file: 'lib/node/start/membership/lease-watch.ts',
+    file: 'lib/node/membership/lease-watch.ts',
     edits: [["this.authority === 'doubtful' &&", 'false &&']],
   },
   {

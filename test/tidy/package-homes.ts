@@ -49,6 +49,7 @@ export const outsideModules: Readonly<Record<string, readonly string[]>> = {
     'lib/client',
     'lib/web/http',
     'lib/node/rpc',
+    'lib/node/security',
     'lib/node/start',
     'lib/tools/local-chaos',
     'lib/tools/local-cluster',

@@ -14,7 +14,7 @@ import {
   listenersOf,
 } from '../../config/resolve.ts'
 import { httpSecurity } from '../../config/http-security.ts'
-import { securityWarnings } from './security/setting-warnings.ts'
+import { securityWarnings } from '../security/setting-warnings.ts'
 import { configKey, type MetadataImage } from '../metadata/image.ts'
 
 /**

@@ -32,26 +32,27 @@ import { NodeReports } from './diagnostics/node-reports.ts'
 import { beginRun } from './disk/directory-check.ts'
 import { contactVoters } from './disk/voter-contact.ts'
 import { NodeFaults, skewedClock } from './faults.ts'
-import { originOf } from './membership/cluster-bootstrap.ts'
+import { originOf } from '../membership/cluster-bootstrap.ts'
 import { respondToKafkaClient } from './listeners/controller-clients.ts'
 import { bindHttp } from './listeners/http-listener.ts'
-import { establishIdentity, isFormatted } from './membership/identity.ts'
-import { handOverDuringMaintenance } from './membership/maintenance-handover.ts'
-import { callVotersWhileLeaderless } from './membership/voter-calls.ts'
-import { peerTransport, tlsListeners } from './security/listener-security.ts'
-import { protectData } from './security/private-data.ts'
+import { establishIdentity, isFormatted } from '../membership/identity.ts'
+import { handOverDuringMaintenance } from '../membership/maintenance-handover.ts'
+import { callVotersWhileLeaderless } from '../membership/voter-calls.ts'
+import { peerTransport, tlsListeners } from '../security/listener-security.ts'
+import { protectData } from '../security/private-data.ts'
 import { watchForLeaks } from './leak-check.ts'
 import { LocalNodeView } from './local-node.ts'
 import { bindPeers } from './listeners/peer-listener.ts'
 import { PeerRouter } from './listeners/peer-router.ts'
-import { RelayedRequests } from './relay/relayed-requests.ts'
+import { RelayedRequests } from '../relay/relayed-requests.ts'
 import { systemClock, systemRandom } from '../../common/system-deps.ts'
 import { quorumSettings } from './settings.ts'
-import { awaitQuorum } from './membership/quorum-wait.ts'
+import { awaitQuorum } from '../membership/quorum-wait.ts'
 import { ShutdownStack } from './shutdown-stack.ts'
 import { openPartitions, registerBroker, serveClients } from './start-broker.ts'
 import { systemRefusal } from './process/system-refusal.ts'
-import { duplicateNode, type NodeOptions, type RunningNode, StartError, stoppedEarly } from './types.ts'
+import { duplicateNode, StartError, stoppedEarly } from '../../common/start-error.ts'
+import type { NodeOptions, RunningNode } from './types.ts'
 import { upgradeStoreWhenFinalized } from './disk/store-upgrade.ts'
 import { stayOut } from './disk/stay-out.ts'
 import { RunningClock } from '../../io/running-clock.ts'
@@ -196,7 +197,7 @@ async function watchCertificates(
 ): Promise<void> {
   const listeners = tlsListeners(config)
   if (listeners.length === 0) return
-  const { CertificateExpiry } = await import('./security/certificate-expiry.ts')
+  const { CertificateExpiry } = await import('../security/certificate-expiry.ts')
   const certificates = new CertificateExpiry(config, listeners, clock, logger)
   shutdown.push(() => certificates.stop())
   view.add({ certificates })

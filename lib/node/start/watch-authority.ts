@@ -11,13 +11,13 @@ import type { Payload } from '../rpc/types.ts'
 import type { Dispatcher } from '../server/network/dispatch.ts'
 import { askService } from './ask-service.ts'
 import type { BrokerContext } from './context.ts'
-import { ClientRedirects } from './membership/client-redirects.ts'
-import { LeaseWatch } from './membership/lease-watch.ts'
-import { OffsetLookups } from './relay/offset-lookups.ts'
-import { Relay } from './relay/relay.ts'
+import { ClientRedirects } from '../membership/client-redirects.ts'
+import { LeaseWatch } from '../membership/lease-watch.ts'
+import { OffsetLookups } from '../relay/offset-lookups.ts'
+import { Relay } from '../relay/relay.ts'
 import { StaleRequests } from '../server/network/stale-requests.ts'
 import { credentialVersion } from '../server/security/sasl/credentials.ts'
-import { confirmMetadata } from './membership/metadata-barrier.ts'
+import { confirmMetadata } from '../membership/metadata-barrier.ts'
 
 /** The time in which waiting requests can fail with an error, which is more specific than a disconnect. */
 const disconnectDelayMs: Millis = 100

@@ -28,7 +28,7 @@ for (const trouble of ['paused', 'dead'])
 
 t.test('without the barrier, every kind of change is stale', async (t) => {
   const edit = {
-    file: 'lib/node/start/membership/change-barrier.ts',
+    file: 'lib/node/membership/change-barrier.ts',
     find: 'if (!mayChangeMetadata(request)) return response',
     replace: 'return response',
   }

@@ -5,9 +5,9 @@ import { jaasOptions } from '../../../lib/config/jaas.ts'
 import { plainUsers } from '../../../lib/config/listener-configs.ts'
 import { configOf } from '../../../lib/config/resolve.ts'
 import { listedPasswords } from '../../../lib/node/server/security/sasl/plain.ts'
-import { securityWarnings } from '../../../lib/node/start/security/setting-warnings.ts'
+import { securityWarnings } from '../../../lib/node/security/setting-warnings.ts'
 import { AclIndex } from '../../../lib/node/authorizer/acl-index.ts'
-import { opensslCipherName } from '../../../lib/node/start/security/cipher-names.ts'
+import { opensslCipherName } from '../../../lib/node/security/cipher-names.ts'
 import { whyIneffective } from '../../../lib/tools/cli/acl/ineffective.ts'
 
 const acl = {

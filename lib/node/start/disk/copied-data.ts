@@ -15,7 +15,7 @@ import { openStore, type StoreOptions } from '../../../../storage/open.ts'
 import type { MetadataEntry, MetadataStore } from '../../../../storage/types.ts'
 import { silentLogger } from '../process/logger.ts'
 import { systemClock } from '../../../common/system-deps.ts'
-import { StartError } from '../types.ts'
+import { StartError } from '../../../common/start-error.ts'
 
 /** Identity and addresses of the copied cluster. */
 export interface CopyOptions {

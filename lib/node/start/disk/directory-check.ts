@@ -15,7 +15,7 @@ import type { PeerIdentity } from '../../rpc/types.ts'
 import { isVoter } from '../../../../raft/replica.ts'
 import type { DirectoryHistory, VoterRun } from '../../../../storage/state/directory-history.ts'
 import type { Identity, Store } from '../../../../storage/types.ts'
-import { StartError } from '../types.ts'
+import { StartError } from '../../../common/start-error.ts'
 import { emptyHistory, isUnknownRun, missedRegistration, supersede, withRun, withVoterRun } from './history-rules.ts'
 
 /** The node whose directory is checked. */

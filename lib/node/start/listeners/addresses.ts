@@ -15,7 +15,7 @@ import {
 import type { Endpoint } from '../../metadata/records.ts'
 import { ownerOfPort } from '../../../platform/port-owner.ts'
 import { deniedPortReason } from '../../../platform/ports.ts'
-import { StartError } from '../types.ts'
+import { StartError } from '../../../common/start-error.ts'
 
 /** Returns the host to bind. 'localhost' could resolve to ::1 only, which would refuse IPv4 clients. */
 export function bindHost(host: string): string {

@@ -19,7 +19,7 @@ import { credentialsIn, credentialVersion, hasCredentials } from '../../server/s
 import { UnauthenticatedConnections } from '../../server/network/unauthenticated-connections.ts'
 import type { Throttling } from '../../server/throttling/throttling.ts'
 import { bindHost, bindProblem, clientListeners, endpointFor } from './addresses.ts'
-import { type ListenerSecurityDeps, loginOptions, tlsOptions } from '../security/listener-security.ts'
+import { type ListenerSecurityDeps, loginOptions, tlsOptions } from '../../security/listener-security.ts'
 import type { Delegation } from '../../../common/delegation.ts'
 import { emptySecurity, type SecurityImage } from '../../metadata/security-image.ts'
 import type { NodeBudget } from '../budget.ts'

@@ -9,7 +9,7 @@ import type { HttpServer } from '../../../web/http/server.ts'
 import type { Endpoint } from '../../metadata/records.ts'
 import { TlsAcceptor, type TlsOptions } from '../../tls/acceptor.ts'
 import { bindHost, bindProblem, endpointFor } from './addresses.ts'
-import { serverTls } from '../security/listener-security.ts'
+import { serverTls } from '../../security/listener-security.ts'
 import type { LocalNodeView } from '../local-node.ts'
 import type { NodeContext } from '../context.ts'
 
@@ -43,7 +43,7 @@ export async function bindHttp(
   const load = async (): Promise<HttpServer> => {
     const [{ HttpServer }, { HttpAccess }] = await Promise.all([
       import('../../../web/http/server.ts'),
-      import('../security/http-access.ts'),
+      import('./http-access.ts'),
     ])
     const accessDeps = { ...deps, config, view, peers, listeners, sockets: budget.sockets }
     const { connect, logIn } = new HttpAccess(address.name, accessDeps)

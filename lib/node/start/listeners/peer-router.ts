@@ -2,7 +2,7 @@
 import { unreachable } from '../../../common/assert.ts'
 import type { NodeId } from '../../../common/ids.ts'
 import type { DisconnectCause, Payload, PeerHandlers, PeerIdentity, PeerService, StreamLink } from '../../rpc/types.ts'
-import type { RelayedRequests } from '../relay/relayed-requests.ts'
+import type { RelayedRequests } from '../../relay/relayed-requests.ts'
 
 /** A listener for connections to other nodes. `disconnected` is also called after each failed attempt to connect. */
 export interface ConnectionListener {

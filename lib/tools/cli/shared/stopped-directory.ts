@@ -1,7 +1,7 @@
 /** Opens the data directory of a stopped node for a command. */
 import { messageOf } from '../../../common/errors.ts'
 import { isNodeDirectory, openStoppedNode, type StoppedNode } from '../../../node/start/disk/stopped-node.ts'
-import { StartError } from '../../../node/start/types.ts'
+import { StartError } from '../../../common/start-error.ts'
 import { exit, Failure, failureOfLines } from '../../common/failure.ts'
 
 /**

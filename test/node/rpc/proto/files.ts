@@ -9,9 +9,9 @@ import { helloCodec, refusalCodec, rejectionCodec } from '../../../../lib/node/r
 import { introductionCodec } from '../../../../lib/node/rpc/introduction.ts'
 import * as batches from '../../../../lib/node/broker/corruption/batch-copies.ts'
 import * as repair from '../../../../lib/node/broker/repair/repair-queries.ts'
-import { appliedCodec } from '../../../../lib/node/start/membership/change-barrier.ts'
+import { appliedCodec } from '../../../../lib/node/membership/change-barrier.ts'
 import { delegationCodec } from '../../../../lib/node/rpc/delegation.ts'
-import * as relay from '../../../../lib/node/start/relay/relay-codec.ts'
+import * as relay from '../../../../lib/node/relay/relay-codec.ts'
 
 /** A node has one codec for each kind of request. They differ only in their response, so one message describes all. */
 function controllerOutcome() {

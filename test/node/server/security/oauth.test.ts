@@ -4,7 +4,7 @@ import t from 'tap'
 import { configOf } from '../../../../lib/config/resolve.ts'
 import { oauthExchange } from '../../../../lib/node/server/security/sasl/oauth.ts'
 import { silentLogger } from '../../../../lib/node/start/process/logger.ts'
-import { reportTokenRules, tokenRules } from '../../../../lib/node/start/security/token-rules.ts'
+import { reportTokenRules, tokenRules } from '../../../../lib/node/security/token-rules.ts'
 import { assertMatch } from '../../../support/assertions.ts'
 
 const rules = { issuer: undefined, audiences: [], userClaim: 'sub', clockSkewMs: 0 }

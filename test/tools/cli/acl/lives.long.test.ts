@@ -23,7 +23,7 @@ for (const dir of ['.samsa', 'target'])
     await output(`up --secure --nodes 1 --port 0 --timeout 90 --json --dir ${dir} ${setOptions(patientDetectors)}`),
   ).bootstrap
 t.teardown(async () => {
-  for (const dir of Object.keys(addresses)) await run(`down --wipe --grace 0 --dir ${dir}`)
+  for (const dir of Object.keys(addresses)) await output(`down --wipe --grace 1 --dir ${dir}`)
   await removeFolder(cwd)
 })
 

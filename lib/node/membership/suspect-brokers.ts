@@ -1,0 +1,105 @@
+/**
+ * Tracks brokers that have probably failed, although the metadata or their connection does not show it yet. librdkafka
+ * looks for a new leader only once a second, and handling these two cases saves its clients that second:
+ *
+ * - A broker that is disconnected but not fenced has probably crashed and is about to be fenced. Metadata that still
+ *   listed it as a leader would cost the client another second, so the Metadata response waits for the fencing.
+ * - A broker that is fenced but connected is hung or cannot reach the controller. When a broker is no longer listed,
+ *   librdkafka discards related state, including new leaders that it has just learned, so Metadata responses list the
+ *   broker a little longer.
+ */
+import type { Millis, NodeId } from '../../common/ids.ts'
+import type { Clock, Timer } from '../../common/deps.ts'
+import type { MetadataImage } from '../metadata/image.ts'
+
+/**
+ * How long to wait for a disconnected broker to be fenced. It covers a controller election, and afterwards the broker
+ * is assumed to be alive.
+ */
+const fencingMs: Millis = 1000
+/**
+ * How long a hung broker stays listed. By then, clients have timed out their requests to it and know the new leaders.
+ */
+const listedMs: Millis = 8000
+
+/** Combines the connection state and the metadata of each broker. */
+export class SuspectBrokers {
+  readonly #clock: Clock
+  #image: MetadataImage
+  readonly #connected = new Set<NodeId>()
+  readonly #disconnected = new Map<NodeId, Timer>()
+  readonly #hung = new Map<NodeId, Timer>()
+  #waiting: (() => void)[] = []
+
+  constructor(clock: Clock, image: MetadataImage) {
+    this.#clock = clock
+    this.#image = image
+  }
+
+  /** The fenced brokers that Metadata responses should still list. */
+  get hung(): ReadonlySet<NodeId> {
+    return new Set(this.#hung.keys())
+  }
+
+  /**
+   * Returns a promise that resolves once no disconnected broker is about to be fenced, or undefined if there is no such
+   * broker.
+   */
+  settled(): Promise<void> | undefined {
+    if (this.#disconnected.size === 0) return undefined
+    return new Promise((resolve) => this.#waiting.push(resolve))
+  }
+
+  connected(nodeId: NodeId): void {
+    this.#connected.add(nodeId)
+    this.#settle(nodeId)
+  }
+
+  /** Handles a lost connection. It is also called for each failed attempt to reconnect, which has no further effect. */
+  disconnected(nodeId: NodeId): void {
+    this.#unlist(nodeId)
+    if (!this.#connected.delete(nodeId) || !isUnfenced(this.#image, nodeId)) return
+    this.#disconnected.get(nodeId)?.cancel()
+    this.#disconnected.set(
+      nodeId,
+      this.#clock.after(fencingMs, () => this.#settle(nodeId)),
+    )
+  }
+
+  apply(image: MetadataImage): void {
+    const previous = this.#image
+    this.#image = image
+    for (const nodeId of this.#disconnected.keys()) if (!isUnfenced(image, nodeId)) this.#settle(nodeId)
+    for (const nodeId of this.#hung.keys()) if (image.brokers.get(nodeId)?.fenced !== true) this.#unlist(nodeId)
+    for (const { brokerId, fenced, isShuttingDown } of image.brokers.values()) {
+      const wasAlive = isUnfenced(previous, brokerId) && previous.brokers.get(brokerId)?.isShuttingDown === false
+      if (!wasAlive || !fenced || isShuttingDown || !this.#connected.has(brokerId)) continue
+      this.#hung.set(
+        brokerId,
+        this.#clock.after(listedMs, () => this.#unlist(brokerId)),
+      )
+    }
+  }
+
+  close(): void {
+    for (const nodeId of this.#disconnected.keys()) this.#settle(nodeId)
+    for (const nodeId of this.#hung.keys()) this.#unlist(nodeId)
+  }
+
+  #settle(nodeId: NodeId): void {
+    this.#disconnected.get(nodeId)?.cancel()
+    if (!this.#disconnected.delete(nodeId) || this.#disconnected.size > 0) return
+    const waiting = this.#waiting
+    this.#waiting = []
+    for (const resolve of waiting) resolve()
+  }
+
+  #unlist(nodeId: NodeId): void {
+    this.#hung.get(nodeId)?.cancel()
+    this.#hung.delete(nodeId)
+  }
+}
+
+function isUnfenced(image: MetadataImage, nodeId: NodeId): boolean {
+  return image.brokers.get(nodeId)?.fenced === false
+}
