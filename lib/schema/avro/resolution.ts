@@ -26,7 +26,7 @@ export function readersAmong(types: readonly AvroType[], writer: AvroType): read
 }
 
 /**
- * Maps the fields of a writer to those of a reader. Beyond the specification, the writer's aliases count too, so that
+ * Maps a writer's fields to a reader's fields. Beyond the specification, the writer's aliases count too, so that
  * a reader which was started before a rename continues to receive the field.
  */
 export function matchFields(reader: RecordType, writer: RecordType): ReadonlyMap<RecordField, RecordField> {

@@ -51,7 +51,7 @@ export class World implements MemoryNetwork {
   /** All requested ISR changes. */
   readonly proposals: IsrProposal[] = []
   confirmsResignations = true
-  /** All replica resignations. The controller only confirms those of replicas that are out of sync already. */
+  /** All replica resignations. The controller confirms one only if its replica is out of sync already. */
   readonly resignations: { readonly id: NodeId; readonly isWritable: boolean }[] = []
   /** The brokers whose session has expired according to the clock, but which have not been notified yet. */
   readonly sessionsOver = new Set<NodeId>()

@@ -91,7 +91,7 @@ async function checkServes(t, ask, label: string): Promise<void> {
   await until(`the metrics of ${label}`, async () => /^samsa_cluster_up 1$/m.test((await ask('GET', '/metrics')).text))
 }
 
-t.test('every listener configuration serves its users, and nobody else', skip, async (t) => {
+t.test('every listener configuration serves only its users', skip, async (t) => {
   const pkcs12 = join(folder, 'node.p12')
   execFileSync('openssl', ['pkcs12', '-export', '-in', keystore, '-out', pkcs12, '-passout', 'pass:secret'])
   const tokens = await oauth(t)
@@ -105,7 +105,7 @@ t.test('every listener configuration serves its users, and nobody else', skip, a
       byPassword,
     ],
     "a truststore with only the clients' CA": [{ ...sasl, 'ssl.truststore.location': other.path }, byPassword],
-    'PLAIN beside PLAINTEXT': [
+    'PLAIN next to PLAINTEXT': [
       { protocols: ['PLAINTEXT', 'SASL_PLAINTEXT'], 'sasl.enabled.mechanisms': 'PLAIN' },
       byPassword,
     ],

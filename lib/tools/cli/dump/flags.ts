@@ -1,4 +1,5 @@
 /** Declares the arguments and flags of `samsa dump`, and their parsed types. */
+import { copyChoice } from '../shared/choice-help.ts'
 import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
 import { recordMapHelp } from '../shared/help.ts'
 import { distinct } from '../shared/parsers.ts'
@@ -24,6 +25,7 @@ export const declareDump = (program: CliCommand) =>
     .option('--map <file>', recordMapHelp)
     .clientOptions()
     .note(timeHelp)
+    .note(copyChoice)
     .examples(
       'samsa dump orders payments --to shop.jsonl.gz',
       'samsa dump --all --format batches --to everything.dump',

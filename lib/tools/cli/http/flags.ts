@@ -1,4 +1,5 @@
 /** Declares the arguments and flags of `samsa http`, and their parsed types. */
+import { webUiChoice } from '../shared/choice-help.ts'
 import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
 import { distinct, names } from '../shared/parsers.ts'
 import { integer } from '../../common/values.ts'
@@ -22,6 +23,7 @@ export const declareHttp = (program: CliCommand) =>
     .option('--with-profile <names>', 'further clusters to which the web UI can switch', names)
     .option(...registryOption)
     .clientOptions()
+    .note(webUiChoice)
     .examples(
       'samsa http --bootstrap kafka:9092',
       'samsa http --bootstrap kafka:9094 --login --command-config tls.properties',

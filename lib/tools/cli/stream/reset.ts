@@ -88,7 +88,7 @@ function throwFirst(outcomes: readonly { readonly error?: ResponseError | undefi
   for (const { error } of outcomes) if (error !== undefined && error.error !== 'GROUP_ID_NOT_FOUND') throw error
 }
 
-/** Makes the program skip the current records of `derived`, and with `latest`, those of all its streams. */
+/** Makes the program skip the current records of `derived`, or with `latest`, of all its streams. */
 async function commitEnds(
   cluster: Cluster,
   plan: Plan,

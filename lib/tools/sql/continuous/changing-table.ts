@@ -12,7 +12,7 @@ import { pack, unpack } from './stored-values.ts'
 import { serializeState } from '../../streams/core/state-format.ts'
 import { type Retractable, retractables } from './retractable-aggregates.ts'
 
-/** A stored group. `isWritten` tells whether the output has a row for it. */
+/** A stored group. `isWritten` is true if the output has a row for it. */
 type StoredGroup = readonly [keys: readonly Value[], size: number, states: readonly unknown[], isWritten: boolean]
 
 /** The packed input that a row no longer contributes to a group, and the one that it contributes now. */

@@ -28,7 +28,7 @@ function copiedTables({ parts }: Plan): readonly string[] {
   )
 }
 
-/** Returns the ids to commit: those of the copied tables, and that of one internal topic, which dates the state. */
+/** Returns the topic ids to commit, for the copied tables and for one internal topic, which identifies the state. */
 export function identitiesOf(plan: Plan): StartedWith['topicIds'] {
   const [tables, [internal]] = [copiedTables(plan), plan.topics]
   if (tables.length === 0 || internal === undefined) return undefined

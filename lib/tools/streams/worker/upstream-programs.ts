@@ -18,7 +18,7 @@ const requestMs: Millis = 30_000
 const pollMs: Millis = 50
 /** The time after which an upstream program is planned again, in order to notice added partitions. */
 const planMs: Millis = 1000
-/** The time without progress after which the user is told what the program is waiting for. */
+/** The time without progress after which the program reports what it is waiting for. */
 const patienceMs: Millis = 20_000
 
 /** Dependencies of `UpstreamPrograms`. */

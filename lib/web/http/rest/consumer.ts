@@ -38,7 +38,7 @@ export interface Poll {
   readonly account: MemoryAccount
 }
 
-/** A record that a poll has collected but not delivered. Without a text, the entry stands for transaction markers. */
+/** A record that a poll has collected but not delivered. Without `text`, the entry stands for transaction markers. */
 interface Collected {
   readonly held: AssignedPartition
   readonly nextOffset: Offset
