@@ -14,7 +14,8 @@ import {
   setBaseOffset,
 } from '../../lib/common/record-batch.ts'
 import { apis } from '../../lib/protocol/apis.ts'
-import { decodeRequest, encodeResponse, readRequestHeader } from '../../lib/protocol/frames.ts'
+import { decodeRequest, encodeResponse } from '../../lib/protocol/frames.ts'
+import { readRequestHeader } from '../../lib/protocol/request-header.ts'
 import { type LogRecord, readRecords } from '../../lib/protocol/records/batch-reader.ts'
 import { splitBatches } from '../../lib/protocol/records/split.ts'
 import type { ApiSchema, RequestOf, ResponseInput } from '../../lib/protocol/schema.ts'

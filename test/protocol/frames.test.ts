@@ -6,8 +6,8 @@ import {
   decodeResponse,
   encodeRequest,
   encodeResponse,
-  readRequestHeader,
 } from '../../lib/protocol/frames.ts'
+import { readRequestHeader } from '../../lib/protocol/request-header.ts'
 import { DecodeError } from '../../lib/protocol/reader.ts'
 import { fetch } from '../../lib/protocol/schemas/01-fetch.ts'
 import { metadata } from '../../lib/protocol/schemas/03-metadata.ts'

@@ -20,6 +20,7 @@ const logReport = message({
 /** The state of one replica's log. */
 export type LogReport = ValueOf<typeof logReport>
 
+/** A follower's claim that it has records that its leader is missing. */
 const leaderChallenge = message({
   ...partitionInEpoch,
   /** The partition epoch that the leader had when it described its log. */
@@ -27,9 +28,6 @@ const leaderChallenge = message({
   /** Whether the records that the leader is missing are known to be committed. */
   isCommitted: [5, bool],
 })
-
-/** A follower's claim that it has records that its leader is missing. */
-export type LeaderChallenge = ValueOf<typeof leaderChallenge>
 
 const resignation = message({
   topicId: [1, text],

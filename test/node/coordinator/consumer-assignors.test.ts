@@ -1,10 +1,6 @@
 /** The server-side assignors must be valid, balanced and sticky for random groups, and fast for large groups. */
 import t from 'tap'
-import {
-  type PartitionSet,
-  noPartitions,
-  sizeOf,
-} from '../../../lib/node/coordinator/groups/reconciliation/partition-set.ts'
+import { type PartitionSet, noPartitions } from '../../../lib/node/coordinator/groups/reconciliation/partition-set.ts'
 import type {
   AssignorMember,
   Assignor,
@@ -273,3 +269,8 @@ t.test('10,000 partitions are assigned to 500 members without comparing all pair
     t.ok(operations <= 2_500_000, `${assign.name}: ${operations} operations`)
   }
 })
+
+/** The number of partitions. */
+function sizeOf(partitions: PartitionSet): number {
+  return partitions.reduce((sum, topic) => sum + topic.partitions.length, 0)
+}

@@ -9,13 +9,8 @@ import type { Millis } from '../../../common/ids.ts'
 import type { Logger } from '../../../common/deps.ts'
 import { Later } from '../../../io/later.ts'
 import type { Turns } from '../../../io/turns.ts'
-import {
-  decodeRequest,
-  encodeResponse,
-  encodeResponseInSteps,
-  readRequestHeader,
-  type RequestHeader,
-} from '../../../protocol/frames.ts'
+import { decodeRequest, encodeResponse, encodeResponseInSteps } from '../../../protocol/frames.ts'
+import { readRequestHeader, type RequestHeader } from '../../../protocol/request-header.ts'
 import { DecodeError } from '../../../protocol/reader.ts'
 import { inRange, type ResponseInput, type ApiSchema } from '../../../protocol/schema.ts'
 import { fetch } from '../../../protocol/schemas/01-fetch.ts'

@@ -7,7 +7,7 @@ import { parseBootstrap } from '../../../client/bootstrap.ts'
 import { Cluster } from '../../../client/cluster.ts'
 import { ResponseError, ClientError, isTransient } from '../../../client/errors.ts'
 import { withUser } from '../../../client/acl-denials.ts'
-import { activeFaults, upToDateFirst } from '../../local-chaos/fault-injection.ts'
+import { activeFaults, upToDateFirst } from '../../local-cluster/active-faults.ts'
 import type { ClientFlags } from './base-command.ts'
 import {
   exit,

@@ -42,11 +42,6 @@ export function isSameSet(a: PartitionSet, b: PartitionSet): boolean {
   )
 }
 
-/** The number of partitions. */
-export function sizeOf(partitions: PartitionSet): number {
-  return partitions.reduce((sum, topic) => sum + topic.partitions.length, 0)
-}
-
 /** Returns the partitions that are in both sets. */
 export function intersection(a: PartitionSet, b: PartitionSet): PartitionSet {
   const inB = lookup(b)
