@@ -45,7 +45,7 @@ export async function nodeStart(flags: StartFlags): Promise<void> {
   const [{ resolveConfig, ConfigError }, { startNode }, { StartError }, { createLogger }] = await Promise.all([
     import('../../../config/resolve.ts'),
     import('../../../node/start/start.ts'),
-    import('../../../node/start/types.ts'),
+    import('../../../common/start-error.ts'),
     import('../../../node/start/process/logger.ts'),
   ])
   const initialVoters = flags.initialVoters === undefined ? undefined : parseInitialVoters(flags.initialVoters)

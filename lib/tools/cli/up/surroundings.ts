@@ -27,7 +27,7 @@ export async function reportRunningNodes(state: ClusterState, started: readonly 
   const nodes = state.nodes.filter(({ id }) => !started.includes(id))
   if (nodes.length === 0) return
   for (const warning of outdatedWarnings(outdatedNodes(nodes), state.dir)) say(warning)
-  const { activeFaults } = await import('../../local-chaos/fault-injection.ts')
+  const { activeFaults } = await import('../../local-cluster/active-faults.ts')
   const faults = await activeFaults({ ...state, nodes }, faultsMs)
   const faulty = nodes.map(({ id }) => id).filter((id) => (faults.get(id) ?? []).length > 0)
   const kinds = new Set(faulty.flatMap((id) => faults.get(id) ?? []).map(describeFault))
