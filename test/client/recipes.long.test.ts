@@ -1,4 +1,4 @@
-/** Runs the example in README.md and the recipes in docs/develop/node-client.md against a cluster. */
+/** Runs the first program and the recipes in docs/develop/node-client.md against a cluster. */
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import t from 'tap'
@@ -19,8 +19,8 @@ t.test('the recipes in docs/develop/node-client.md print the documented output',
   await checkExamples(t, 'client/recipes', recipes)
 })
 
-t.test('the example in README.md runs twice in a row on a new cluster', async (t) => {
-  const [, code = ''] = /```js\n([^]*?)```/.exec(pageSection('README.md', '## Connect a client')) ?? []
+t.test('the first program runs twice in a row on a new cluster', async (t) => {
+  const [, code = ''] = /```js\n([^]*?)```/.exec(pageSection('docs/develop/node-client.md', '## First program')) ?? []
   const cluster = await createCluster()
   t.teardown(() => cluster.stop())
   // Write the script inside the package, so that it can import the package by name.

@@ -9,6 +9,7 @@ export const readmeRun: PageRun = {
   instead: { 'npm start': 'samsa up' },
   omitted: {
     'npm test': 'it runs this test',
+    'samsa chaos run --rate 100 -- samsa chaos kill controller --for 2s': 'test/tools/cli/chaos/scenarios.long.test.ts',
     'npm pack': packed,
     'npm install --save-dev PATH/samsa-0.7.0.tgz': packed,
     'echo hello | kcat -P -b 127.0.0.1:9092 -t greetings': kcat,

@@ -43,6 +43,14 @@ t.test('a plain kill is observed and undone, a failing script fails, and weaker 
   assertMatch(t, await shell('samsa chaos run --faults kill -- true'), { code: 2, stderr: /--faults/ })
 })
 
+t.test('the scenario of the README has its verdict', async (t) => {
+  const [, command, settings] = /^\$ (samsa chaos run .*)[^`]*^(Tested: .*)/m.exec(await readFile('README.md', 'utf8'))
+  assertMatch(t, await shell(command), {
+    code: 0,
+    stdout: new RegExp(`^0 anomalies in .* 1 fault, .*\n${settings}$`, 'm'),
+  })
+})
+
 t.test('the scenarios of the manual have their verdicts', async (t) => {
   const commands = page.match(/^samsa chaos run .*/gm)
   t.equal(commands.length, 4)
