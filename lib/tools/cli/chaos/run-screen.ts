@@ -37,7 +37,8 @@ export class ChaosScreen {
   /** Updates the screen; without a terminal, prints a line every ten seconds. */
   show(view: ScreenView): void {
     this.#rates.push([view.elapsedMs, view.counts.acknowledged])
-    this.#rates = this.#rates.filter(([atMs]) => view.elapsedMs - atMs < 2000)
+    // A rate needs two samples, which can be far apart on a busy machine.
+    this.#rates = this.#rates.filter(([atMs], index, all) => view.elapsedMs - atMs < 2000 || index >= all.length - 2)
     if (this.#isTerminal) this.#draw(this.#lines(view))
     else if (view.elapsedMs - this.#printedAt >= 10_000) {
       this.#printedAt = view.elapsedMs
