@@ -3,8 +3,9 @@ import t from 'tap'
 import { assertMatch, between } from '../../support/assertions.ts'
 import { chooseSeed } from '../../support/seed.ts'
 import { loadSimulated } from '../bundle.ts'
+import type * as scenario from './scenario.ts'
 
-const { timeToFence, resetConnections } = await loadSimulated('exits/scenario.ts', 'exits', [])
+const { timeToFence, resetConnections } = await loadSimulated<typeof scenario>('exits/scenario.ts', 'exits', [])
 const seed = chooseSeed()
 
 for (const role of ['controller', 'voter', 'broker'])
