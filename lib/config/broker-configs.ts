@@ -44,7 +44,8 @@ const unlisted: readonly (readonly [RegExp, string | undefined])[] = [
     /^(internal|unstable|controller\.performance|controller\.quorum\.retry|group\.share\.(initialize|persister))\./,
     undefined,
   ],
-  [/^(group\.consumer\.regex\.refresh|unclean\.leader\.election)\.interval\.ms$/, undefined],
+  // An unclean election starts as soon as it is allowed, so there is no wait to shorten.
+  [/^unclean\.leader\.election\.interval\.ms$/, undefined],
   [/^server\.max\.startup\.time\.ms$/, undefined],
   // Keys of share groups and streams groups.
   [/^group\.(\w+\.assignor\.offload\.enable|share\.dlq\.manager\.class\.name)$/, undefined],

@@ -228,6 +228,12 @@ export const groupConfigs = {
     'uniform,range',
     'Server-side assignors for consumer groups. The first one is the default.',
   ),
+  'group.consumer.regex.refresh.interval.ms': define(
+    'int',
+    '600000',
+    'Interval at which subscriptions by regular expression are resolved again, so that they follow changes of ACLs.',
+    { min: 1, importance: 'low', hidden: true, wasLax: true },
+  ),
   'group.consumer.migration.policy': define(
     'string',
     'bidirectional',

@@ -249,6 +249,7 @@ function settingsOf(config: BrokerConfig): GroupSettings {
     consumerAssignmentIntervalMs: config['group.consumer.assignment.interval.ms'],
     consumerMaxSize: config['group.consumer.max.size'],
     consumerAssignors: config['group.consumer.assignors'],
+    consumerRegexRefreshIntervalMs: config['group.consumer.regex.refresh.interval.ms'],
     consumerMigrationPolicy: migrationPolicy(config['group.consumer.migration.policy']),
     shareSessionTimeoutMs: config['group.share.session.timeout.ms'],
     shareHeartbeatIntervalMs: config['group.share.heartbeat.interval.ms'],

@@ -50,6 +50,7 @@ export class Coordinator {
   readonly #matchTopics: MatchTopics
   #version = 1
   #tokens = 0
+  mayDescribe: ((topic: string) => boolean) | undefined = undefined
 
   constructor(
     topics: Readonly<Record<string, number>> = {},
@@ -120,7 +121,7 @@ export class Coordinator {
     this.#take(
       this.shard.handle(
         request,
-        { clientId, clientHost: '/127.0.0.1', randomId: `fresh-${token}` },
+        { clientId, clientHost: '/127.0.0.1', randomId: `fresh-${token}`, mayDescribe: this.mayDescribe },
         token,
         this.#context,
       ),

@@ -37,6 +37,30 @@ t.test('a subscription regex is resolved when it is first used and whenever the 
   t.end()
 })
 
+t.test('a subscription regex follows changes of ACLs after the refresh interval', async (t) => {
+  const c = new Coordinator({ a: 1, b: 1 }, { consumerAssignmentIntervalMs: 0, consumerRegexRefreshIntervalMs: 3000 })
+  c.mayDescribe = (topic) => topic === 'a'
+  t.strictSame(c.join('x', [], { subscribedTopicRegex: '.' }), heartbeatResponse('x', 2, { a: [0] }))
+  c.mayDescribe = () => true
+  c.pass(2999)
+  t.strictSame(c.beat('x', 2), heartbeatResponse('x', 2))
+  c.pass(1)
+  t.strictSame(c.beat('x', 2), heartbeatResponse('x', 3, { a: [0], b: [0] }))
+  c.pass(3000)
+  t.strictSame(c.beat('x', 3), heartbeatResponse('x', 3), 'an unchanged result causes no rebalance')
+  c.mayDescribe = (topic) => topic === 'b'
+  c.pass(3000)
+  t.strictSame(c.beat('x', 3), heartbeatResponse('x', 3, { b: [0] }))
+})
+
+t.test('a slow subscription regex that matches no topic causes no second rebalance', async (t) => {
+  const slow: MatchTopics = (_pattern, _names, from) => (from === 0 ? { topics: [], next: 1 } : { topics: [] })
+  const c = new Coordinator({ a: 1 }, { consumerAssignmentIntervalMs: 0 }, slow)
+  t.strictSame(c.join('x', [], { subscribedTopicRegex: 'b' }), heartbeatResponse('x', 2, {}))
+  c.pass(0)
+  t.strictSame(c.beat('x', 2), heartbeatResponse('x', 2))
+})
+
 t.test('a slow subscription regex is resolved incrementally, over several coordinator operations', (t) => {
   let calls = 0
   const all = createMatchTopics()

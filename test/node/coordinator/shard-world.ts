@@ -38,6 +38,7 @@ export const defaultSettings: GroupSettings = {
   consumerAssignmentIntervalMs: 1000,
   consumerMaxSize: 2147483647,
   consumerAssignors: ['uniform', 'range'],
+  consumerRegexRefreshIntervalMs: 600_000,
   consumerMigrationPolicy: 'bidirectional',
   shareSessionTimeoutMs: 45_000,
   shareHeartbeatIntervalMs: 5000,

@@ -88,6 +88,7 @@ export interface GroupSettings {
   readonly consumerMaxSize: number
   /** The enabled assignors. The first one is the default. */
   readonly consumerAssignors: readonly string[]
+  readonly consumerRegexRefreshIntervalMs: Millis
   readonly consumerMigrationPolicy: 'disabled' | 'upgrade' | 'downgrade' | 'bidirectional'
   readonly shareSessionTimeoutMs: Millis
   readonly shareHeartbeatIntervalMs: Millis

@@ -23,6 +23,7 @@ export function refreshRegexes(op: Operation, group: ConsumerGroup): boolean {
   for (const regex of [...group.regexes.keys()])
     if (!used.has(regex)) op.apply({ kind: 'consumerRegex', groupId, regex, value: null })
   for (const regex of group.resolving.keys()) if (!used.has(regex)) group.resolving.delete(regex)
+  expireResults(op, group)
   const { version } = op.topics
   const isDue =
     version !== group.resolvedVersion && op.now.monotonicMs >= (group.resolvedAtMs ?? -Infinity) + refreshIntervalMs
@@ -43,13 +44,21 @@ export function refreshRegexes(op: Operation, group: ConsumerGroup): boolean {
     )
       continue
     op.apply({ kind: 'consumerRegex', groupId, regex, value: { topics, version, timestamp: op.now.wallMs } })
-    hasChanged = true
+    hasChanged ||= previous !== undefined || topics.length > 0
   }
   if (isDue && used.size > 0) {
     group.resolvedVersion = version
     group.resolvedAtMs = op.now.monotonicMs
   }
   return hasChanged
+}
+
+/** Makes old results due for a refresh, because ACLs change the visible topics without changing their version. */
+function expireResults(op: Operation, group: ConsumerGroup): void {
+  if (group.resolvedAtMs === undefined || group.resolvedVersion !== op.topics.version) return
+  if (op.now.monotonicMs < group.resolvedAtMs + op.settingsOf(group.groupId).consumerRegexRefreshIntervalMs) return
+  group.resolvedVersion = undefined
+  group.resolving.clear()
 }
 
 function isResolved(group: ConsumerGroup, regex: string, version: number): boolean {
