@@ -1,31 +1,105 @@
-/** The accepted failures of Kafka's tests. Each cites its row of docs/reference/kafka-differences.md. */
+/** The accepted failures of Kafka's tests, by their rows in docs/reference/kafka-differences.md. */
 import { type Explanation, internals } from './results.ts'
 
-/** Matches two responses that differ only in the value of one field. */
-const onlyIn = (field: string): RegExp =>
-  new RegExp(`expected: <(.*${field}=)(?:null|'[^']*')(.*)> but was: <\\1'[^']*'\\2>$`)
+type Matcher = Explanation['failure']
 
-const entries: readonly (readonly [row: string, test: RegExp, failure: RegExp])[] = [
-  ['wording of messages', /./, onlyIn('errorMessage')],
-  ['wording of messages', /NonEmptyUserData/, /but was: <Group grp cannot switch/],
-  ['wording of messages', /AssignorNameGroupConfig/, /Unexpected error message/],
-  ['feature levels', /^ApiVersionsRequestTest/, /^line (58|59|60|62|69)</],
-  ['Kerberos and delegation tokens', /^ApiVersionsRequestTest/, /<77> but was: <72>|API key 38 /],
-  ['unstable API versions', /^ApiVersionsRequestTest/, /max version for API key 22/],
-  ['`--bootstrap-controller`', /ThroughControllerListener/, /API key/],
-  ['Java plugins', /^StreamsGroupTopologyDescriptionRequestTest/, /topology description|was: <35>|^line 291/],
-  ['Java plugins', /StreamsAssignorName/, /Invalid value custom|expected: <custom>/],
-  ['first leader epoch of a partition', /^ListOffsetsRequestTest/, /<\((\d+),0\)> but was: <\(\1,\d+\)>/],
-  ['first leader epoch of a partition', /^WriteTxnMarkersRequestTest/, /was: <52>|unexpected txn commit offset/],
-  ['subscription by regular expression', /HeartbeatWithRegularExpression/, /<1> but was: <2>|<2> but was: <4>/],
-  ['rejected JoinGroup', /^ConsumerProtocolMigrationTest/, onlyIn('errorCode=23.*memberId')],
-  ['internal topic and group configs', /./, /Unknown \w+ config name: (internal\.segment|streams\.(task|num\.warmup))/],
-  ['`BatchSize` of ShareFetch', /MaxRecordsAndBatchSize/, /was: <\[AcquiredRecords\(firstOffset=0, lastOffset=4,/],
-  // These tests resize the buffers of Kafka's coordinators.
-  [internals, /testDynamic(Group|Share)CoordinatorConfigChange/, /cached\.buffer|^line 506/],
-  // These tests read or corrupt the files in a log directory.
-  [internals, /^LogRecoveryTest\.testHWCheckpoint/, /but was: <0>$/],
-  [internals, /^ServerShutdownTest\.test(CleanShutdown#|NoCleanShutdown)/, /^line (111|112|153)</],
-]
+/** Matches a failed comparison whose two sides are equal once they are normalized. */
+const equalAfter = (normalize: (text: string) => string): Matcher => ({
+  test(failure) {
+    const sides = /expected: ?<(.*)> but was: ?<(.*)>$/.exec(failure)
+    return sides !== null && normalize(sides[1]) === normalize(sides[2])
+  },
+})
+const onlyIn = (part: RegExp): Matcher => equalAfter((text) => text.replaceAll(part, ''))
+const onlyInOrder = equalAfter((text) => text.split(/\W/).sort().join())
+/** Matches the assertions in these lines of Kafka 4.4.0's source, for messages that show nothing else. */
+const lines = (...numbers: number[]): Matcher => new RegExp(`^line (${numbers.join('|')})\\b`)
 
-export const explanations: readonly Explanation[] = entries.map(([row, test, failure]) => ({ row, test, failure }))
+const entries: Record<string, readonly (readonly [test: RegExp, failure: Matcher])[]> = {
+  'wording of messages': [
+    [/./, onlyIn(/errorMessage=(null|'[^']*')/g)],
+    [/WithInternalTopicCreateAcl/, onlyIn(/statusDetail='[^']*'/g)],
+    [/DescribeGroupConfigs/, /but was: <consumer.session.timeout.ms must be greater/],
+    [/NonEmptyUserData/, /but was: <Group grp cannot switch/],
+    [/AssignorNameGroupConfig/, /Unexpected error message/],
+    [/WhenNoPluginConfigured/, /but was: <This broker does not store/],
+    [/QuotasInvalidFilterCombination/, /ip cannot be combined/],
+    [/^ConfigCommand.*AlterStreamsGroup/, lines(322, 330, 353, 361, 406)],
+  ],
+  'feature levels': [
+    [/^ApiVersionsRequestTest/, lines(58, 59, 60, 62, 69)],
+    [/^FeatureCommandTest/, /(metadata|kraft)\.version|^line (835|315|321|375|390|398)\b/],
+    [/NonReconfigurableCluster/, lines(62)],
+  ],
+  'Kerberos and delegation tokens': [[/ApiVersions/, /<77> but was: <72>|API key 38 |Token\(\d+\): UNSUPPORTED/]],
+  UnregisterController: [[/ApiVersions/, /\(94\): UNSUPPORTED/]],
+  'unstable API versions': [[/ApiVersions/, /max version for API key 22|was: < InitProducerId\(22\): 0 to 5/]],
+  '`--bootstrap-controller`': [
+    [/ThroughControllerListener/, /API key/],
+    [/^AclCommand.*AndBootstrapController/, /Exiting command/],
+    [/BootstrapController|WithOfflineBroker|CliWithGroupDescribe/, /UnsupportedVersionException/],
+  ],
+  'Java plugins': [
+    [/^StreamsGroupTopologyDescriptionRequestTest/, /topology description|was: <35>|^line 291/],
+    [/StreamsAssignorName/, /Invalid value custom|expected: <custom>/],
+  ],
+  'client telemetry': [
+    [/./, /resource type 16/],
+    [/^ConfigCommand.*(AlterClientMetrics|IntervalMsParser)/, /AssertionFailedError/],
+  ],
+  'log levels for each class': [
+    [/Logger|Log4j/, /Invalid broker logger|Logger kafka does not exist|^line (3789|3806|3945):/],
+  ],
+  'dynamic listener, TLS and SASL configs': [
+    [/Config/, /\.ssl\.\S+ can only be set in the config file/],
+    [/testDescribeAndAlterConfigs/, lines(923, 929)],
+  ],
+  'described broker configs': [[/testDescribeAndAlterConfigs/, lines(916, 938)]],
+  'misspelled dynamic broker configs': [[/NotAffectedByInvalidConfig/, /did you mean/]],
+  'internal topic and group configs': [
+    [/./, /Unknown \w+ config name: (internal\.segment|streams\.(task|num\.warmup))/],
+    [/^ConfigCommand.*(TaskOffsetInterval|NumWarmupReplicas)/, lines(425, 428, 461, 464)],
+  ],
+  'first leader epoch of a partition': [
+    [/^ListOffsetsRequestTest/, /<\((\d+),0\)> but was: <\(\1,\d+\)>/],
+    [/^WriteTxnMarkersRequestTest/, /was: <52>|unexpected txn commit offset/],
+  ],
+  'subscription by regular expression': [
+    [/HeartbeatWithRegularExpression/, /<1> but was: <2>|<2> but was: <3>/],
+    [/RegexWithDifferentMemberAcls/, lines(4095)],
+  ],
+  'first assignment in a share group': [
+    [/^ShareGroupHeartbeat.*BatchingDisabled/, lines(151, 285, 304, 334, 420, 457, 556, 602, 644, 697, 1032, 1056)],
+  ],
+  'several log directories (JBOD)': [
+    [/LogDir/, /LogDirNotFoundException/],
+    [/AlterReplicaLogDirs/, lines(765, 772)],
+  ],
+  'order of groups and members': [[/^(ListGroups|ConsumerGroupDescribe)RequestTest/, onlyInOrder]],
+  'group requests before the offsets topic exists': [
+    [/When(FeatureFlagNotEnabled|OffsetTopicNotExist)/, /errorCode=15/],
+  ],
+  'rejected JoinGroup': [[/^ConsumerProtocolMigrationTest/, onlyIn(/(?<=errorCode=23.*)memberId='[^']*'/g)]],
+  // The other member of these tests never rejoins, so the rebalance lasts until its session has expired.
+  'downgrade of a group by a static member': [
+    [/OnlineMigration.*StaticMembers/, /^line (1122|1403)<|timed out after 60/],
+  ],
+  'first record of a classic group': [[/GroupMetadataMessageFormatter/, lines(403, 404, 405, 406, 407)]],
+  'failed creation of an internal streams topic': [[/WithoutInternalTopicCreateAcl/, onlyIn(/statusDetail='[^']*'/g)]],
+  '`BatchSize` of ShareFetch': [[/MaxRecordsAndBatchSize/, /was: <\[AcquiredRecords\(firstOffset=0, lastOffset=4,/]],
+  "requests of Kafka's followers": [
+    [/FetchFollowerRequest/, /Found error NOT_LEADER_OR_FOLLOWER/],
+    [/LeaderEpochClusterPermission/, /should be allowed/],
+  ],
+  'other requests during a SASL exchange': [[/AfterSaslHandshakeRequest/, /EOFException/]],
+  'cluster id': [[/ClusterId/, /must be 22 characters/]],
+  [internals]: [
+    [/./, /the return value of "(Broker|Controller)Server\.\w+\(\)" is null/],
+    // These tests expect the directory ids that they have written to meta.properties.
+    [/AutoJoinStandaloneVoter|NewVoterAutoRemovesAndAdds/, lines(210, 248)],
+  ],
+}
+
+export const explanations: readonly Explanation[] = Object.entries(entries).flatMap(([row, pairs]) =>
+  pairs.map(([test, failure]) => ({ row, test, failure })),
+)

@@ -15,7 +15,12 @@ const output = async (program: string, ...args: string[]) => stdoutOf(program, a
 
 /** Returns the folder of the jars. */
 export async function installTests(): Promise<string> {
-  const libraries = ['org.ow2.asm:asm-commons:9.9', 'org.hamcrest:hamcrest:3.0', 'org.mockito:mockito-core:5.20.0']
+  const libraries = [
+    'org.ow2.asm:asm-commons:9.9',
+    'org.hamcrest:hamcrest:3.0',
+    'org.mockito:mockito-core:5.20.0',
+    'org.bouncycastle:bcpkix-jdk18on:1.84',
+  ]
   const libs = await installJars(
     'upstream-jars',
     [...kafkaArtifacts([...testedModules, 'kafka-streams']), ...libraries],
@@ -35,7 +40,7 @@ export async function listClasses(libs: string): Promise<readonly string[]> {
   const lists = await Promise.all(
     testedModules.map((module) => output('jar', 'tf', join(libs, `${module}-${kafkaVersion}-test.jar`))),
   )
-  return lists.flatMap((list) => list.match(/^[\w/]+Test(?=\.class$)/gm)).map((path) => path.replaceAll('/', '.'))
+  return lists.flatMap((list) => list.match(/^[\w/$]+Test(?=\.class$)/gm)).map((path) => path.replaceAll('/', '.'))
 }
 
 /** Builds the agent in a folder, and returns the path of its jar. */

@@ -5,7 +5,7 @@ export interface Explanation {
   /** The first cell of a row in the manual's lists of differences, or `internals`. */
   readonly row: string
   readonly test: RegExp
-  readonly failure: RegExp
+  readonly failure: Pick<RegExp, 'test'>
 }
 
 /** Stands for a test that inspects the objects, metrics or files of a Kafka broker. */
@@ -42,7 +42,10 @@ export function classify({ test, outcome, failures, notes }: Result, explanation
   const as = (category: (typeof categories)[number], problems: readonly string[] = []) => ({ test, category, problems })
   if (/had exited|did not stop/.test(notes)) return as('unexplained', [notes, ...failures])
   if (outcome === 'skipped') return as('skipped')
-  if (outcome === 'pass') return as(/skipped|rejected|could not set|only one|wanted/.test(notes) ? 'masked' : 'passed')
+  // Some fixtures give every test two log directories, although only a few tests use the second one.
+  const isMasked =
+    /skipped|rejected|could not set|wanted/.test(notes) || (notes.includes('only one') && test.includes('Dir'))
+  if (outcome === 'pass') return as(isMasked ? 'masked' : 'passed')
   // The first entry is the reason why the adapter has ended the test. Assertions may have failed before that.
   const isEnded = outcome === 'not applicable'
   const endedAt = failures.findIndex((failure) => failure.includes('NotApplicable'))

@@ -14,6 +14,7 @@ import { createHash } from 'node:crypto'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
+import { nodeAllocatorSettings, nodeFlags } from '../../../lib/node/start/process/garbage-collection.ts'
 import { classPath } from '../../bench/apache-kafka.ts'
 import { runChild, startChild, stdoutOf } from '../../support/children.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
@@ -67,21 +68,26 @@ async function forgetUnexplained(): Promise<void> {
   }
 }
 
+/** Most nodes live for a few seconds, in which optimized code does not repay its compilation. */
+const shortRunFlags = ['--no-opt', '--no-maglev']
+
 async function runTests(scratch: string): Promise<void> {
   const libs = await installTests()
   const java = [
-    ...['java', '-Xmx3g', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-ea', ...classPath(libs)],
+    ...['java', '-Xmx3g', '-Xmn500m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-ea', ...classPath(libs)],
+    // Verification would load the Kerberos libraries that the SASL fixtures refer to.
+    ...['-XX:+UnlockDiagnosticVMOptions', '-XX:-BytecodeVerificationRemote', '-XX:ReservedCodeCacheSize=200m'],
     `-javaagent:${await buildAgent(libs, scratch)}`,
     `-Djava.io.tmpdir=${scratch}`,
     `-Dlog4j2.configurationFile=${join(adapter, 'log4j2.properties')}`,
     'samsa.upstream.Runner',
-    ...select(await listClasses(libs)),
+    ...new Set(select(await listClasses(libs))),
   ]
   const env = {
     ...process.env,
     NODE_EXTRA_CA_CERTS: undefined, // Reading the certificates would delay the start of every node.
-    NODE: process.execPath,
-    SAMSA: resolve(options.samsa),
+    ...nodeAllocatorSettings,
+    START: [process.execPath, ...nodeFlags, ...shortRunFlags, resolve(options.samsa), 'node', 'start'].join('\n'),
     OUT: folder,
     JOBS: options.jobs,
     CONTROL: options.kafka ? '1' : '0',
@@ -89,7 +95,9 @@ async function runTests(scratch: string): Promise<void> {
   // Some tests connect to made-up addresses, so all of them run in a network that has only a loopback interface.
   const isolated = ['--map-root-user', '--net', 'sh', '-ec', 'PATH=$PATH:/usr/sbin ip link set lo up; exec "$@"', 'sh']
   await writeFile(join(folder, 'planned'), '')
-  const { code } = await (await startChild('unshare', [...isolated, ...java], { env, stdio: 'inherit' })).ended
+  const { code } = await (
+    await startChild('unshare', [...isolated, ...java], { env, cwd: scratch, stdio: 'inherit' })
+  ).ended
   assert.equal(code, 0, 'The tests ended early. They need Linux with user namespaces, and iproute2.')
 }
 

@@ -1,11 +1,16 @@
 /** The test classes that run only if they are named. */
 export const omittedClasses: readonly RegExp[] = [
-  // The adapter supports neither JKS keystores, nor the JAAS file that these tests install for the whole JVM.
-  /Sasl|Ssl|OAuth|MultipleListeners|DynamicBrokerReconfiguration|EndToEndAuthorization|\.User(ClientId)?Quota/,
   // Samsa does not have these features.
-  /Gssapi|DelegationToken|Remote|CustomQuotaCallback|MonitorablePlugins|LogDirFailure|AlterReplicaLogDirs/,
-  // These tests inspect the metrics or the threads of a broker in their own JVM.
-  /Metric|DynamicNumNetworkThreads|DynamicConnectionQuota/,
+  /DelegationToken|Remote|LogDirFailure|AlterReplicaLogDirs|CordonedLogDirs|DynamicBrokerReconfiguration/,
+  // These tests authenticate with Kerberos.
+  /Gssapi|Sasl(Plaintext|Ssl|MultiMechanism)Consumer|SslAdmin|MultipleListeners|\.UserQuota/,
+  // These tests load Java plugins into their brokers.
+  /CustomQuotaCallback|MonitorablePlugins|OAuth|(SaslPlainSsl|Group)EndToEnd|RequestQuota|AlterUserScram/,
+  // These tests inspect the metrics, threads or objects of a broker in their own JVM.
+  /Metric|DynamicNumNetworkThreads|DynamicConnectionQuota|ClientIdQuota|ReplicationQuotas|DynamicConfigChange/,
+  /AllocateProducerIds|BrokerRegistration|LogManagerIntegration|RaftClusterSnapshot/,
+  // These tests read or corrupt the files in a log directory.
+  /LogRecovery|ServerShutdown/,
   // This tool does not use a broker.
   /ConnectPluginPath/,
 ]

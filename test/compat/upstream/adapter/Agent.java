@@ -28,6 +28,11 @@ public final class Agent implements ClassFileTransformer {
           "KafkaRaftManager",
           "MetadataLoader");
 
+  /**
+   * The methods that catch failed assertions, for example in a retry loop that Scala has inlined.
+   */
+  static final Set<String> CATCHING = java.util.concurrent.ConcurrentHashMap.newKeySet();
+
   public static void premain(String options, Instrumentation instrumentation) {
     instrumentation.addTransformer(new Agent());
   }
@@ -84,11 +89,19 @@ public final class Agent implements ClassFileTransformer {
                   }
 
                   @Override
+                  public void visitTryCatchBlock(
+                      Label start, Label end, Label handler, String type) {
+                    if (type != null && type.contains("Assertion"))
+                      CATCHING.add(name.replace('/', '.') + "." + method);
+                    super.visitTryCatchBlock(start, end, handler, type);
+                  }
+
+                  @Override
                   public void visitMethodInsn(
                       int opcode, String owner, String called, String type, boolean onInterface) {
                     boolean redirects =
                         owner.equals("java/lang/System")
-                            && (called.equals("setOut") || called.equals("setErr"));
+                            && called.matches("setOut|setErr|clearProperty");
                     super.visitMethodInsn(
                         opcode, redirects ? HOOKS : owner, called, type, onInterface);
                   }

@@ -36,15 +36,17 @@ public final class Hooks {
     if (type.equals("Exit")) return method.matches("exit|(re)?setExitProcedure");
     // The test kit would generate an RSA key for every cluster.
     if (type.equals("SslManager")) return method.equals("createSslConfig");
+    if (type.equals("TestSslUtils")) return method.equals("generateKeyPair");
     // Checks for leaked threads would see the other tests of this JVM, and Samsa has no metrics in
     // this JVM.
     if (type.equals("ClusterTestExtensions")) return method.matches("(before|after)Each");
     return method.matches(
-        "buildAndThrow|isUnstableApiEnabled|verifyNoUnexpectedThreads|assertNoNonDaemonThreads|verifyYammerMetricCount");
+        "buildAndThrow|isUnstableApiEnabled|verifyNoUnexpectedThreads|assertNoNonDaemonThreads|verifyYammerMetricCount|confirmReauthenticationMetrics");
   }
 
   public static boolean owns(Object self, String method) {
     if (self instanceof AssertionFailureBuilder) return mayContinue();
+    if (method.equals("createSslConfig")) return !Job.current().name.matches("(?i).*ssl.*");
     return self == null || STAND_INS.containsKey(self) || Internals.owns(self, method);
   }
 
@@ -53,18 +55,18 @@ public final class Hooks {
    * rest. It still fails.
    */
   private static boolean mayContinue() {
-    // Scala inlines the retry loop of this test, so the stack does not show it.
-    if (Job.current().folder.toString().endsWith("MetadataRequestAutoCreate")) return false;
     return Job.current().failures.size() < 30
         && StackWalker.getInstance()
             .walk(
                 frames ->
                     frames.noneMatch(
                         frame ->
-                            frame
-                                .getMethodName()
-                                .matches(
-                                    "retry.*|wait.*|tryUntil.*|.*Until.*|fail|assertThrows|assertInstanceOf|assertNotNull")));
+                            Agent.CATCHING.contains(
+                                    frame.getClassName() + "." + frame.getMethodName())
+                                || frame
+                                    .getMethodName()
+                                    .matches(
+                                        "retry.*|wait.*|tryUntil.*|.*Until.*|fail|assertThrows|assertInstanceOf|assertNotNull")));
   }
 
   public static Object call(Object self, String method, Class<?> result, Object[] args)
@@ -99,9 +101,13 @@ public final class Hooks {
             .getMethod("execute", int.class, String.class)
             .invoke(job.exit, args[0], args.length > 1 ? args[1] : null);
       }
-      case "verifyYammerMetricCount" -> job.notes.add("metric check skipped");
+      case "verifyYammerMetricCount", "confirmReauthenticationMetrics" ->
+          job.notes.add("metric check skipped");
       case "isUnstableApiEnabled" -> {
         return false;
+      }
+      case "generateKeyPair" -> {
+        return Tls.keyPair();
       }
       case "createSslConfig" -> {
         return Map.of();
@@ -111,18 +117,19 @@ public final class Hooks {
     return null;
   }
 
-  /** A lone broker is also the controller, which saves a process. */
+  /** Chooses the controller layout of a cluster test. */
   public static boolean combines(Object config, boolean isCombined) {
     var cluster = (org.apache.kafka.common.test.api.ClusterConfig) config;
     Job.current().variants.add(isCombined);
-    boolean inspectsRoles =
-        Job.current()
-            .folder
-            .getFileName()
-            .toString()
-            .matches(".*(Quorum|Controller|ClusterTool|Registration).*");
-    return isCombined
-        || !inspectsRoles && cluster.numBrokers() == 1 && cluster.numControllers() == 1;
+    return isCombined || Job.current().mayCombine() && cluster.numControllers() == 1;
+  }
+
+  /** Every Scala test uninstalls the JAAS file, which may belong to a concurrent test. */
+  public static String clearProperty(String key) {
+    boolean isForeign =
+        key.equals("java.security.auth.login.config")
+            && !Job.current().name.matches(Runner.WITH_JAAS);
+    return isForeign ? null : System.clearProperty(key);
   }
 
   public static void setOut(PrintStream stream) {

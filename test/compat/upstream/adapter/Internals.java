@@ -101,9 +101,11 @@ final class Internals {
       case "metadataCache" ->
           (StandIn)
               (name, arguments) ->
-                  name.matches(".*[cC]onfig|features|metadataVersion|describeClientQuotas")
-                      ? missing("metadataCache." + name)
-                      : invoke(metadataCache(node), name, arguments);
+                  name.equals("topicConfig")
+                      ? topicConfig(node, (String) arguments[0])
+                      : name.matches(".*[cC]onfig|features|metadataVersion|describeClientQuotas")
+                          ? missing("metadataCache." + name)
+                          : invoke(metadataCache(node), name, arguments);
       case "isConsumerGroupProtocolEnabled" ->
           node.shared
               .brokerConfig()
@@ -133,27 +135,22 @@ final class Internals {
                   .partitions()
                   .get(0)
                   .leaderId()
-              == node.id;
+              == (node == node.job.guest ? node.job.host : node).id;
       default -> missing(method);
     };
   }
 
   private static Object start(Object server, Node node) throws Exception {
-    if (server instanceof ControllerServer controller && node.ports.isEmpty()) {
-      var bootstrap = controller.bootstrapMetadata();
-      if (bootstrap.metadataVersion().featureLevel() < 30)
-        node.job.notes.add("wanted metadata.version " + bootstrap.metadataVersion());
-      Map<String, Short> lowered = new TreeMap<>();
-      for (Feature feature : Feature.PRODUCTION_FEATURES) {
-        short level = bootstrap.featureLevel(feature.featureName());
-        if (feature != Feature.KRAFT_VERSION
-            && level < feature.defaultLevel(MetadataVersion.LATEST_PRODUCTION))
-          lowered.put(feature.featureName(), level);
-      }
-      node.features = lowered;
-    }
+    if (server instanceof ControllerServer controller && node.ports.isEmpty())
+      node.format.set(controller.bootstrapMetadata());
     if (server instanceof BrokerServer) Thread.sleep(50);
-    node.start();
+    // Only the Scala harness starts a controller before it knows the voters.
+    boolean isGuest =
+        !node.shared.controllerQuorumVotersFuture().isDone()
+            && node.job.mayCombine()
+            && !node.job.splitsRoles;
+    if (isGuest) node.awaitHost();
+    else node.start();
     if (server instanceof ControllerServer controller)
       controller
           .socketServerFirstBoundPortFuture()
@@ -169,7 +166,7 @@ final class Internals {
                     frames ->
                         frames.anyMatch(
                             f -> f.getMethodName().matches(".*shutdownServers.*|tearDown")));
-    if (!isTeardown && node.roles.contains(",")) {
+    if (!isTeardown && (node.roles.contains(",") || node == node.job.guest)) {
       node.job.needsSplit = true;
       throw new NotApplicable("stops one role of a combined node");
     }
@@ -226,6 +223,22 @@ final class Internals {
     var cache = new KRaftMetadataCache(node.id, () -> KRaftVersion.KRAFT_VERSION_1);
     cache.setImage(delta.apply(MetadataProvenance.EMPTY));
     return cache;
+  }
+
+  /** Returns the configs that are set for a topic. */
+  private static Properties topicConfig(Node node, String topic) throws Exception {
+    var resource =
+        new DescribeConfigsRequestData.DescribeConfigsResource()
+            .setResourceType((byte) 2)
+            .setResourceName(topic)
+            .setConfigurationKeys(null);
+    DescribeConfigsResponseData response =
+        node.send(new DescribeConfigsRequestData().setResources(List.of(resource)), 4);
+    var configs = new Properties();
+    for (var entry : response.results().get(0).configs())
+      if (entry.configSource() == DescribeConfigsResponse.ConfigSource.TOPIC_CONFIG.id())
+        configs.put(entry.name(), entry.value());
+    return configs;
   }
 
   private static Optional<UnifiedLog> log(Node node, TopicPartition tp) throws Exception {

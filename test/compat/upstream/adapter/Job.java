@@ -10,6 +10,7 @@ final class Job {
   static final InheritableThreadLocal<Job> CURRENT = new InheritableThreadLocal<>();
   private static final Job NONE = new Job("other");
 
+  final String name;
   final Path folder;
   final PrintStream log;
   final List<Node> nodes = new CopyOnWriteArrayList<>();
@@ -26,7 +27,17 @@ final class Job {
   /** Whether a combined node runs as two processes, because the test stops only its broker. */
   volatile boolean splitsRoles, needsSplit;
 
+  /** A controller without a process of its own, and the broker that has taken over its role. */
+  volatile Node guest, host;
+
+  /** Whether a single controller may run in the first broker, which saves a process. */
+  boolean mayCombine() {
+    return !name.matches(
+        ".*(Quorum|Controller|ClusterTool|Registration|Elect|Eligible|Bounce|KRaftCluster).*");
+  }
+
   Job(String name) {
+    this.name = name;
     try {
       folder = Files.createDirectories(Runner.OUT.resolve("logs").resolve(name));
       for (File old : folder.toFile().listFiles()) old.delete();

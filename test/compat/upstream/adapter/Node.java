@@ -5,7 +5,7 @@ import java.net.*;
 import java.nio.file.*;
 import java.util.*;
 import java.util.concurrent.*;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.*;
 import java.util.regex.*;
 import java.util.stream.*;
 import kafka.server.SharedServer;
@@ -13,6 +13,7 @@ import org.apache.kafka.common.message.*;
 import org.apache.kafka.common.protocol.*;
 import org.apache.kafka.common.requests.*;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.metadata.bootstrap.BootstrapMetadata;
 import samsa.upstream.Hooks.NotApplicable;
 
 /** A Samsa process with the configs that a test has prepared for a Kafka node. */
@@ -33,28 +34,38 @@ final class Node {
   private static final AtomicInteger NEXT_PORT = new AtomicInteger(10000);
 
   static final AtomicInteger ALIVE = new AtomicInteger();
+  static final Set<Node> STARTING = ConcurrentHashMap.newKeySet();
 
   final SharedServer shared;
   final String roles;
   final Job job = Job.current();
   final Map<String, Integer> ports = new ConcurrentHashMap<>();
   final int id;
-  volatile Map<String, Short> features = Map.of();
+  volatile File dataDir;
+
+  /** The format of a new controller, until a broker has applied it. */
+  final AtomicReference<BootstrapMetadata> format = new AtomicReference<>();
+
   private final Map<String, LoginProxy> proxies = new ConcurrentHashMap<>();
   private final Path log;
   private volatile Process process;
   private String probeListener;
   private Socket socket;
 
+  /** Whether SASL sessions expire, so that the adapter cannot reuse its connection. */
+  private boolean expires;
+
   Node(SharedServer shared, String roles) {
     this.shared = shared;
-    this.roles = roles;
+    if (job.guest != null && job.host == null && roles.equals("broker")) job.host = this;
+    this.roles = job.host == this ? "broker,controller" : roles;
     id = isBroker() ? shared.nodeId() : voterId(shared.nodeId());
     log = job.folder.resolve("node-" + id + ".log");
     job.nodes.add(this);
   }
 
   private int voterId(int kafkaId) {
+    if (job.host != null && kafkaId == job.guest.id && isBroker()) return job.host.id;
     return job.splitsRoles && kafkaId < SPLIT_ID_OFFSET ? kafkaId + SPLIT_ID_OFFSET : kafkaId;
   }
 
@@ -77,15 +88,27 @@ final class Node {
         : cluster().filter(n -> n.isBroker() && n.isRunning()).findFirst().orElseThrow();
   }
 
+  /** Reserves the port of this controller, and leaves its role to the next broker. */
+  void awaitHost() throws IOException {
+    reservePort(shared.controllerConfig().controllerListenerNames().get(0), 0);
+    job.guest = this;
+    job.host = null;
+  }
+
   synchronized void start() throws Exception {
     if (isRunning()) return;
+    List<String> voters =
+        ports.isEmpty() && roles.contains("controller")
+            ? Format.voterArguments(shared.controllerConfig().metadataLogDir())
+            : List.of();
     Map<String, String> configs = configs();
+    dataDir = new File(configs.get("log.dirs"));
     for (String name : List.of("meta.properties", "bootstrap.checkpoint", "__cluster_metadata-0"))
-      Utils.delete(new File(configs.get("log.dirs"), name));
+      Utils.delete(new File(dataDir, name));
     for (int attempt = 0; ; attempt++) {
       configs.keySet().removeAll(UNKNOWN);
-      List<String> command =
-          new ArrayList<>(List.of(System.getenv("NODE"), System.getenv("SAMSA"), "node", "start"));
+      List<String> command = new ArrayList<>(System.getenv("START").lines().toList());
+      command.addAll(voters);
       configs.forEach((key, value) -> command.addAll(List.of("--set", key + "=" + value)));
       Files.write(job.folder.resolve("node-" + id + ".command"), command);
       int from = Files.exists(log) ? Files.readString(log).length() : 0;
@@ -96,13 +119,22 @@ final class Node {
               .start();
       ALIVE.incrementAndGet();
       process.onExit().thenRun(ALIVE::decrementAndGet);
-      if (awaitReady()) break;
+      STARTING.add(this);
+      try {
+        if (awaitReady()) break;
+      } finally {
+        STARTING.remove(this);
+      }
       process = null;
       String output = Files.readString(log).substring(from);
       if (attempt == 3 || !dropRejected(configs, output))
         throw new IllegalStateException("Samsa did not start: " + output);
     }
-    if (isBroker()) lowerFeatures();
+    if (!isBroker()) return;
+    for (Node controller : cluster().toList()) {
+      var pending = controller.format.getAndSet(null);
+      if (pending != null) Format.apply(pending, this);
+    }
   }
 
   private boolean awaitReady() throws Exception {
@@ -134,6 +166,7 @@ final class Node {
       String value = configs.remove(key);
       if (key.matches(".*(class|class\\.name|assignors)|remote\\..*|delegation\\..*"))
         throw new NotApplicable("plugin or feature: " + key);
+      if (key.equals("cluster.id")) return false;
       if (line.contains("unknown config")) UNKNOWN.add(key);
       else job.notes.add("rejected " + key + "=" + value);
     }
@@ -143,6 +176,12 @@ final class Node {
   private Map<String, String> configs() throws Exception {
     var kafka = isBroker() ? shared.brokerConfig() : shared.controllerConfig();
     Map<String, String> configs = new TreeMap<>();
+    if (job.host == this)
+      job.guest
+          .shared
+          .controllerConfig()
+          .originals()
+          .forEach((key, value) -> configs.put(key, text(value)));
     kafka.originals().forEach((key, value) -> configs.put(key, text(value)));
     // The test kit sets these for every node.
     configs
@@ -178,14 +217,17 @@ final class Node {
       reservePort(name, endpoint.port());
       if (probeListener == null && !name.equals(peer)) probeListener = name;
     }
-    if (protocols.values().stream().anyMatch(protocol -> protocol.endsWith("SSL")))
-      throw new NotApplicable("adapter: TLS");
+    if (job.host == this) {
+      protocols.put(peer, "PLAINTEXT");
+      ports.putAll(job.guest.ports);
+    }
+    Tls.translate(configs);
     String builder = configs.remove("principal.builder.class");
     if (isBroker() && builder != null && !builder.contains("Default"))
       addProxies(builder, configs, protocols);
     configs.merge("super.users", "User:harness", (a, b) -> a + ";" + b);
     if (isBroker()
-        && (protocols.containsValue("SASL_PLAINTEXT")
+        && (!protocols.values().stream().allMatch("PLAINTEXT"::equals)
             || !configs.getOrDefault("authorizer.class.name", "").isEmpty()))
       addLogins(configs, protocols);
     configs.put(
@@ -210,8 +252,7 @@ final class Node {
     var voters = shared.controllerQuorumVotersFuture().getNow(null);
     if (voters == null)
       configs.put("controller.quorum.voters", id + "@localhost:" + ports.get(peer));
-    else if (voters.isEmpty()) throw new NotApplicable("adapter: dynamic quorum");
-    else
+    else if (!voters.isEmpty())
       configs.put(
           "controller.quorum.voters",
           text(
@@ -258,6 +299,7 @@ final class Node {
       throws IOException {
     for (String name : protocols.keySet()) {
       if (!protocols.get(name).startsWith("SASL")
+          || proxies.containsKey(name)
           || System.getProperty("java.security.auth.login.config") == null) continue;
       var entries =
           javax.security.auth.login.Configuration.getConfiguration()
@@ -273,6 +315,7 @@ final class Node {
     probeListener = PROBE;
     protocols.put(PROBE, "SASL_PLAINTEXT");
     reservePort(PROBE, 0);
+    expires = configs.containsKey("connections.max.reauth.ms");
     addUsers(configs, PROBE, Stream.of("harness"));
   }
 
@@ -282,7 +325,12 @@ final class Node {
     try (var bound =
         shared
             .socketFactory()
-            .openServerSocket(listener, new InetSocketAddress("localhost", wanted), 1, -1)) {
+            .openServerSocket(
+                listener,
+                new InetSocketAddress(
+                    "localhost", wanted == 0 ? NEXT_PORT.getAndIncrement() : wanted),
+                1,
+                -1)) {
       ports.put(listener, bound.socket().getLocalPort());
     }
   }
@@ -293,26 +341,6 @@ final class Node {
     if (value instanceof org.apache.kafka.common.config.types.Password password)
       return password.value();
     return value instanceof Class<?> type ? type.getName() : String.valueOf(value);
-  }
-
-  /** Samsa has no format step, so feature levels that a test has chosen are set by a downgrade. */
-  private void lowerFeatures() throws Exception {
-    for (Node controller : cluster().toList()) {
-      var wanted = controller.features;
-      controller.features = Map.of();
-      for (var feature : wanted.entrySet()) {
-        var request = new UpdateFeaturesRequestData().setTimeoutMs(20000);
-        request
-            .featureUpdates()
-            .add(
-                new UpdateFeaturesRequestData.FeatureUpdateKey()
-                    .setFeature(feature.getKey())
-                    .setMaxVersionLevel(feature.getValue())
-                    .setUpgradeType((byte) 2));
-        UpdateFeaturesResponseData response = send(request, 2);
-        job.notes.add(response.errorCode() == 0 ? "" + feature : "could not set " + feature);
-      }
-    }
   }
 
   void stop(boolean isGraceful) throws Exception {
@@ -338,7 +366,8 @@ final class Node {
   @SuppressWarnings("unchecked")
   synchronized <T extends ApiMessage> T send(ApiMessage request, int version) throws IOException {
     try {
-      if (socket == null) {
+      if (socket == null || expires) {
+        Utils.closeQuietly(socket, "probe");
         socket = new Socket("127.0.0.1", ports.get(probeListener));
         socket.setSoTimeout(30000);
         if (probeListener.equals(PROBE)) Wire.authenticate(socket, "harness");

@@ -30,7 +30,10 @@ public final class Runner implements ExecutionCondition {
   private static final String WITH_STATIC_STATE =
       ".*(QuotaTest|StreamsGroup(Offset)?Test|ResetIntegrationTest)";
 
-  private static final Object TURN = new Object();
+  /** These classes install a JAAS file for the whole JVM, so only one of them runs at a time. */
+  static final String WITH_JAAS = ".*(Sasl|EndToEndAuthorization|CommandAuthorization).*";
+
+  private static final Semaphore TURN = new Semaphore(1, true);
   private static volatile boolean isEnding;
 
   public static void main(String[] args) throws Exception {
@@ -40,6 +43,7 @@ public final class Runner implements ExecutionCondition {
     append("done", "");
     Set<String> done = Set.copyOf(Files.readAllLines(OUT.resolve("done")));
     ExecutorService pool = Executors.newFixedThreadPool(JOBS);
+    ExecutorService jaas = Executors.newSingleThreadExecutor();
     for (String arg : args)
       try {
         String[] parts = (arg + "#.*").split("#");
@@ -47,13 +51,12 @@ public final class Runner implements ExecutionCondition {
         Map<String, List<DiscoverySelector>> jobs = new TreeMap<>();
         for (Method method : integrationTests(type))
           if (method.getName().matches(parts[1]))
-            jobs.computeIfAbsent(
-                    type.getSimpleName() + "." + method.getName(), key -> new ArrayList<>())
+            jobs.computeIfAbsent(nameOf(type) + "." + method.getName(), key -> new ArrayList<>())
                 .add(selectMethod(type, method));
         jobs.keySet().forEach(name -> append("planned", name));
         jobs.keySet().removeAll(done);
-        if (type.getSimpleName().matches(WITH_STATIC_STATE))
-          pool.submit(() -> runInOrder(type, jobs));
+        if (nameOf(type).matches(WITH_JAAS)) jaas.submit(() -> runInOrder(type, jobs));
+        else if (nameOf(type).matches(WITH_STATIC_STATE)) pool.submit(() -> runInOrder(type, jobs));
         else
           jobs.forEach(
               (name, selectors) -> pool.submit(() -> runInOrder(type, Map.of(name, selectors))));
@@ -61,10 +64,16 @@ public final class Runner implements ExecutionCondition {
         append("planned", arg);
         CONSOLE.println("Cannot load " + arg + ": " + e);
       }
-    pool.shutdown();
-    pool.awaitTermination(1, TimeUnit.DAYS);
+    for (ExecutorService executor : List.of(pool, jaas)) {
+      executor.shutdown();
+      executor.awaitTermination(1, TimeUnit.DAYS);
+    }
     killNodes();
     Runtime.getRuntime().halt(0);
+  }
+
+  private static String nameOf(Class<?> type) {
+    return type.getName().substring(type.getPackageName().length() + 1);
   }
 
   private static Void runInOrder(Class<?> type, Map<String, List<DiscoverySelector>> jobs)
@@ -76,12 +85,12 @@ public final class Runner implements ExecutionCondition {
     return null;
   }
 
-  /** Staggers the tests, and starts none while too many nodes are running. */
+  /** Staggers the tests, and starts none while too many nodes are running or starting. */
   private static void awaitRoom() throws InterruptedException {
-    synchronized (TURN) {
-      do Thread.sleep(400);
-      while (Node.ALIVE.get() >= 3 * JOBS);
-    }
+    TURN.acquire();
+    do Thread.sleep(400);
+    while (Node.ALIVE.get() >= 3 * JOBS || Node.STARTING.size() > JOBS / 2);
+    TURN.release();
   }
 
   private static void killNodes() {
@@ -148,7 +157,10 @@ public final class Runner implements ExecutionCondition {
           String.join("\t", name, "fail", e.toString().replaceAll("\\s+", " "), "", "0"));
     }
     Thread.interrupted();
-    for (Node node : job.nodes) node.stop(false);
+    for (Node node : job.nodes) {
+      node.stop(false);
+      org.apache.kafka.common.utils.Utils.delete(node.dataDir);
+    }
     job.log.close();
     if (job.needsSplit) run(type, name, selectors, true);
     else append("done", name);
@@ -207,14 +219,14 @@ public final class Runner implements ExecutionCondition {
       String row =
           String.join(
               "\t",
-              type.getSimpleName() + "." + name + (last.startsWith("#") ? last : ""),
+              nameOf(type) + "." + name + (last.startsWith("#") ? last : ""),
               result,
               text.substring(0, Math.min(12000, text.length())),
               String.join("; ", job.notes),
               "" + (System.currentTimeMillis() - startMs) / 1000);
       if (!job.needsSplit && !isEnding) {
         append("raw.tsv", row);
-        CONSOLE.println(result + ": " + type.getSimpleName() + "." + name);
+        CONSOLE.println(result + ": " + nameOf(type) + "." + name);
       }
       job.notApplicable = null;
       job.notes.clear();
