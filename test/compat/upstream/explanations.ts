@@ -20,6 +20,7 @@ const entries: Record<string, readonly (readonly [test: RegExp, failure: Matcher
     [/./, onlyIn(/errorMessage=(null|'[^']*')/g)],
     [/WithInternalTopicCreateAcl/, onlyIn(/statusDetail='[^']*'/g)],
     [/DescribeGroupConfigs/, /but was: <consumer.session.timeout.ms must be greater/],
+    [/ProduceWithTimestampToo/, /but was: <the batch has records with invalid timestamps>/],
     [/NonEmptyUserData/, /but was: <Group grp cannot switch/],
     [/AssignorNameGroupConfig/, /Unexpected error message/],
     [/WhenNoPluginConfigured/, /but was: <This broker does not store/],
@@ -35,6 +36,7 @@ const entries: Record<string, readonly (readonly [test: RegExp, failure: Matcher
   UnregisterController: [[/ApiVersions/, /\(94\): UNSUPPORTED/]],
   'unstable API versions': [[/ApiVersions/, /max version for API key 22|was: < InitProducerId\(22\): 0 to 5/]],
   '`--bootstrap-controller`': [
+    [/^ControllerMutationQuota|WithDeletionDisabled/, /^line 91<112<120: EOFException/],
     [/ThroughControllerListener/, /API key/],
     [/^AclCommand.*AndBootstrapController/, /Exiting command/],
     [/BootstrapController|WithOfflineBroker|CliWithGroupDescribe/, /UnsupportedVersionException/],
@@ -72,7 +74,7 @@ const entries: Record<string, readonly (readonly [test: RegExp, failure: Matcher
     [/^ShareGroupHeartbeat.*BatchingDisabled/, lines(151, 285, 304, 334, 420, 457, 556, 602, 644, 697, 1032, 1056)],
   ],
   'several log directories (JBOD)': [
-    [/LogDir/, /LogDirNotFoundException/],
+    [/LogDir|LongTopicNames/, /LogDirNotFoundException/],
     [/AlterReplicaLogDirs/, lines(765, 772)],
   ],
   'order of groups and members': [[/^(ListGroups|ConsumerGroupDescribe)RequestTest/, onlyInOrder]],
@@ -93,7 +95,13 @@ const entries: Record<string, readonly (readonly [test: RegExp, failure: Matcher
   ],
   'other requests during a SASL exchange': [[/AfterSaslHandshakeRequest/, /EOFException/]],
   'cluster id': [[/ClusterId/, /must be 22 characters/]],
+  'end of a Fetch response': [[/PartitionsOrderAndSizeLimits/, /<190> but was: <98>|<760> but was: <784>/]],
+  'self-signed client certificates': [[/^SslEndToEnd/, /Consumed 0 records before timeout/]],
+  'topic auto-creation with Metadata up to version 6': [[/testAutoTopicCreation#/, /^line 117<207:/]],
+  'authorization of forwarded requests': [[/testDescribeNotAuthorized/, /TopicAuthorizationException/]],
   [internals]: [
+    // This test reads the metrics of its own JVM.
+    [/CorruptLz4/, lines(191, 196)],
     [/./, /the return value of "(Broker|Controller)Server\.\w+\(\)" is null/],
     // These tests expect the directory ids that they have written to meta.properties.
     [/AutoJoinStandaloneVoter|NewVoterAutoRemovesAndAdds/, lines(210, 248)],

@@ -9,7 +9,7 @@ import { installJars } from '../../support/maven.ts'
 export const adapter = resolve('test/compat/upstream/adapter')
 
 const testedModules = ['kafka_2.13', 'kafka-server', 'kafka-tools']
-const fixtures = ['clients', 'server', 'server-common', 'storage', 'metadata', 'group-coordinator']
+const fixtures = ['clients', 'server', 'server-common', 'storage', 'metadata', 'group-coordinator', 'streams']
 const ofKafka = (module: string): string => `org.apache.kafka:${module}:${kafkaVersion}`
 const output = async (program: string, ...args: string[]) => stdoutOf(program, await runChild(program, args))
 

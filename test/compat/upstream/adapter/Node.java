@@ -49,6 +49,7 @@ final class Node {
   private final Map<String, LoginProxy> proxies = new ConcurrentHashMap<>();
   private final Path log;
   private volatile Process process;
+  private volatile boolean hasStarted;
   private String probeListener;
   private Socket socket;
 
@@ -130,6 +131,7 @@ final class Node {
       if (attempt == 3 || !dropRejected(configs, output))
         throw new IllegalStateException("Samsa did not start: " + output);
     }
+    hasStarted = true;
     if (!isBroker()) return;
     for (Node controller : cluster().toList()) {
       var pending = controller.format.getAndSet(null);
@@ -347,7 +349,7 @@ final class Node {
     for (LoginProxy proxy : proxies.values()) proxy.close();
     Process stopping = process;
     if (stopping == null) return;
-    if (!stopping.isAlive())
+    if (hasStarted && !stopping.isAlive())
       job.notes.add("node " + id + " had exited with " + stopping.exitValue());
     process = null;
     if (isGraceful) stopping.destroy();
