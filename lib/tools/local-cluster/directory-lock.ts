@@ -1,14 +1,13 @@
 /** Locks a cluster directory, so that concurrent commands cannot start a node twice or overwrite the state. */
-import { readFile, readlink, rmdir } from 'node:fs/promises'
+import { rmdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { messageOf } from '../../common/errors.ts'
 import { type ClusterState, readState, writeState } from './cluster-state.ts'
 import { systemCode, Failure, exit, writeFailure } from '../common/failure.ts'
 import { createLock, removePath } from '../../platform/files.ts'
-import { processExists } from '../../platform/process-table.ts'
 import { createDirectory } from '../../platform/durable-files.ts'
-import { bootIdentity, isSameBoot } from '../../platform/boot-id.ts'
+import { ownLockContent, readLockHolder } from './lock-holder.ts'
 
 /** Path of the lock file. */
 export function lockPath(dir: string): string {
@@ -24,30 +23,23 @@ export async function withDirectoryLock<T>(dir: string, work: () => Promise<T>):
       cause: error,
     })
   })
-  const boot = await bootIdentity()
+  const content = await ownLockContent()
   for (let attempt = 0; ; attempt++) {
     try {
-      await createLock(path, [process.pid, boot ?? []].flat().join('@'))
+      await createLock(path, content)
       break
     } catch (error) {
       const code = systemCode(error)
       // A read-only file system needs no lock, and it must still be possible to stop the nodes.
       if (code === 'EROFS') return work()
       if (code !== 'EEXIST') throw writeFailure(path, error)
-      const text = await readlink(path)
-        .catch(() => readFile(path, 'utf8'))
-        .catch(() => undefined)
+      const holder = await readLockHolder(path)
       // The lock was just released. Removing it now could remove the next holder's lock.
-      if (text === undefined) continue
-      const [pid, holderBoot] = text.split('@')
-      const holder = Number(pid)
-      // After a power loss, an unrelated process may have the pid of the holder.
-      const hasRebooted = boot !== undefined && holderBoot !== undefined && !isSameBoot(boot, holderBoot)
-      const alive = !hasRebooted && holder > 0 && processExists(holder)
+      if (holder === undefined) continue
       // A lock that is a regular file is briefly empty, so wait a few attempts before breaking the lock.
-      if (!alive && attempt > 3) await removePath(path, { force: true })
+      if (!holder.isRunning && attempt > 3) await removePath(path, { force: true })
       else if (attempt > 1200)
-        throw new Failure(exit.conflict, `another "samsa" command (pid ${holder}) is working on ${dir}.`, {
+        throw new Failure(exit.conflict, `another "samsa" command (pid ${holder.pid}) is working on ${dir}.`, {
           advice: `If that process is no longer running, remove ${path}.`,
         })
       await delay(25)
