@@ -49,3 +49,14 @@ export function weakTopicWarning(topics: readonly TopicDurability[], brokers: nu
   const weak = topics.find((topic) => isWeaker(topic, safe))
   return weak && `Topic "${weak.name}" can lose acknowledged records: ${describeDurability(weak)}.`
 }
+
+/** Formats the `acks` of a Produce request as in a producer's config. */
+export function acksName(acks: number): string {
+  return acks < 0 ? 'all' : String(acks)
+}
+
+/** Warns about the first value of `acks` that does not wait for all in-sync replicas. */
+export function weakAcksWarning(sender: string, acks: readonly string[]): string | undefined {
+  const weak = acks.find((value) => value !== 'all')
+  return weak && `${sender} sends with acks=${weak}, so a failover can lose its output. Set acks=all.`
+}

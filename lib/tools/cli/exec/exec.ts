@@ -62,8 +62,10 @@ export async function exec(command: readonly string[], flags: ExecFlags): Promis
 
 /** Injects faults until `report` is called, which prints when each fault occurred. */
 async function startFaults(state: ClusterState, { faults = '', seed = systemRandom.below(1_000_000_000) }: ExecFlags) {
-  const { settingsLines, SuiteFaults } = await import('./suite-faults.ts')
-  const running = new SuiteFaults(state, nodeFaults(faults, state.nodes.length), seed)
+  const { SuiteFaults, watchSettings } = await import('./suite-faults.ts')
+  const kinds = nodeFaults(faults, state.nodes.length)
+  const describeSettings = await watchSettings(state)
+  const running = new SuiteFaults(state, kinds, seed)
   return {
     report: async (): Promise<void> => {
       const lines = await running.end()
@@ -71,7 +73,8 @@ async function startFaults(state: ClusterState, { faults = '', seed = systemRand
         `samsa: faults while the command ran (--seed ${seed}):${lines.length === 0 ? ' none, the command finished too quickly' : ''}`,
       )
       for (const line of lines) say(line)
-      if (lines.length > 0) for (const line of await settingsLines(state)) say(line)
+      const settings = await describeSettings()
+      if (lines.length > 0) for (const line of settings) say(line)
     },
   }
 }

@@ -9,27 +9,35 @@ import { drawSchedule, runDefaults } from '../../chaos/core/schedule.ts'
 import { FaultInjector } from '../../chaos/fault-injector.ts'
 import { describeTopics, weakTopicWarning } from '../../chaos/core/durability.ts'
 import { topicDurabilities } from '../../chaos/topic-durability.ts'
-import { queryNodes } from '../../local-cluster/node-client.ts'
+import { localClientDeps, queryNodes } from '../../local-cluster/node-client.ts'
 import { TopicWatch } from '../../chaos/topic-watch.ts'
 import type { ClusterState } from '../../local-cluster/cluster-state.ts'
 import { localRunDeps } from '../../local-chaos/run-deps.ts'
 import { say } from '../shared/output.ts'
 import type { FaultKind } from '../../../common/fault-table.ts'
+import { type ObservedAcks, watchAcks } from './acks-watch.ts'
 
 /** The length of the fault schedule. No test suite is expected to run longer. */
 const longestMs = 3_600_000
 
 const describeMs = 5000
 
-/** Describes the replication settings of the topics that the command has left. */
-export async function settingsLines({ nodes }: ClusterState): Promise<readonly string[]> {
+const brokersOf = ({ nodes }: ClusterState) =>
+  nodes.flatMap(({ id, host, port }) => (port === null ? [] : [{ id, host, port }]))
+
+/** Starts to observe the clients. The returned function stops, and describes their acks and the remaining topics. */
+export async function watchSettings(state: ClusterState): Promise<() => Promise<readonly string[]>> {
+  const endWatch = await watchAcks(brokersOf(state), localClientDeps(state.dir))
+  return async () => (await settingsLines(state, await endWatch())).map((line) => `  ${line}`)
+}
+
+async function settingsLines(state: ClusterState, acks: ObservedAcks): Promise<readonly string[]> {
   try {
-    const topics = await queryNodes(nodes, describeMs, (cluster) => topicDurabilities(cluster, null, describeMs))
-    const warning = weakTopicWarning(topics, nodes.filter(({ port }) => port !== null).length)
-    const tested = `  tested: ${describeTopics(topics) || 'no topic is left'}; the acks of the clients were not checked`
-    return warning === undefined ? [tested] : [tested, `  ${warning}`]
+    const topics = await queryNodes(state.nodes, describeMs, (cluster) => topicDurabilities(cluster, null, describeMs))
+    const tested = `tested: ${describeTopics(topics) || 'no topic is left'}; ${acks.tested}`
+    return [tested, weakTopicWarning(topics, brokersOf(state).length) ?? [], acks.warnings].flat()
   } catch (error) {
-    return [`  the settings of the topics are unknown: ${messageOf(error)}`]
+    return [`tested: ${acks.tested}; the settings of the topics are unknown: ${messageOf(error)}`, ...acks.warnings]
   }
 }
 
@@ -47,7 +55,7 @@ export class SuiteFaults {
   constructor(state: ClusterState, kinds: readonly FaultKind[], seed: number) {
     this.#kinds = kinds
     const deps = localRunDeps(state, say)
-    const brokers = state.nodes.flatMap(({ id, host, port }) => (port === null ? [] : [{ id, host, port }]))
+    const brokers = brokersOf(state)
     this.#client = chaosClient(brokers, deps.client)
     const now = (): number => Math.round(performance.now() - this.#startedAt)
     this.#watch = new TopicWatch(this.#client, null, now)

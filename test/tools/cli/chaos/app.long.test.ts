@@ -110,12 +110,12 @@ t.test('on a running cluster, chaos app needs its topics, and faults affect its 
 
 t.test('exec --faults injects faults while the command runs, and lists them', async (t) => {
   const isPaused = 'ps -A -ww -o stat=,args= | grep -q "^T.*$TMPDIR"'
-  const script = `${command} topic create orders -c unclean.leader.election.enable=true; until ${isPaused}; do sleep 0.1; done; while ${isPaused}; do sleep 0.1; done; exit 7`
+  const script = `${command} topic create orders -c unclean.leader.election.enable=true; echo a | ${command} produce orders --acks 1; until ${isPaused}; do sleep 0.1; done; while ${isPaused}; do sleep 0.1; done; exit 7`
   const ran = await samsa(['exec', '--faults', 'pause', '--seed', '1', '--', 'sh', '-c', script], { env })
   assertMatch(t, ran, {
     code: 7,
     stderr:
-      /faults while the command ran \(--seed 1\):\n +\d+\.\d s to .*: pause node 1[^]*\n {2}tested: 1 replica, .*\n {2}Topic "orders" can lose/,
+      /faults while the command ran \(--seed 1\):\n +\d+\.\d s to .*: pause node 1[^]*\n {2}tested: 1 replica, .*; acks=1\n {2}Topic "orders" can lose.*\n {2}Client "samsa-cli" sends with acks=1,/,
   })
 })
 

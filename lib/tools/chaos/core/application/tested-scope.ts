@@ -1,5 +1,5 @@
 /** The settings with which an application was tested, and the observed effects of its faults. */
-import { describeTopics, type TopicDurability, weakTopicWarning } from '../durability.ts'
+import { acksName, describeTopics, type TopicDurability, weakAcksWarning, weakTopicWarning } from '../durability.ts'
 import type { Observation } from './observation.ts'
 
 const reactions = {
@@ -34,13 +34,9 @@ export function ineffectivePoints({ effects, points }: Observation): readonly st
 export function testedScope(seen: Observation, rerouted: number): TestedScope {
   const { topics = [], brokers = 1, skipped = [] } = seen.settings ?? {}
   const produces = seen.steps.filter(({ step }) => step === 'produce')
-  const acks = [...new Set(produces.map((step) => (step.acks < 0 ? 'all' : String(step.acks))))]
-  const weakAcks = acks.find((value) => value !== 'all')
+  const acks = [...new Set(produces.map((step) => acksName(step.acks)))]
   const [reaction = null] = seen.effects.flatMap(({ effect }) => (effect === 'none' ? [] : effect))
-  const warnings = [
-    weakAcks && `The application sends with acks=${weakAcks}, so a failover can lose its output. Set acks=all.`,
-    weakTopicWarning(topics, brokers),
-  ]
+  const warnings = [weakAcksWarning('The application', acks), weakTopicWarning(topics, brokers)]
   return {
     acks,
     topics,
