@@ -152,7 +152,7 @@ async function pytest(t: Test, { user, wheel }: Context): Promise<void> {
   user.write('test_manual.py', example('### The pytest fixture'))
   await user.run(`${python} -m venv venv; venv/bin/pip install --no-compile ${wheel} -r requirements.txt`)
   const summary = await user.run(`PATH=${user.withoutSamsa} venv/bin/pytest -n 2 --basetemp base test_*.py`)
-  assertMatch(t, summary, containing('= 10 passed'))
+  assertMatch(t, summary, containing('= 11 passed'))
   t.strictSame(await leftovers(user), [])
 }
 

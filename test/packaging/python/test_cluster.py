@@ -1,15 +1,18 @@
 """Tests of the installed wheel. executable.long.test.ts and the release workflow run them."""
 
+import inspect
 import json
 import os
 import socket
 import subprocess
 import sys
+import textwrap
 import time
 import urllib.request
 
 import pytest
 from confluent_kafka import Consumer, Producer
+from confluent_kafka.admin import AdminClient, ConfigResource
 from samsa import Cluster, SamsaError
 
 
@@ -103,6 +106,23 @@ def test_the_words_after_two_dashes_are_passed_unchanged(samsa_session):
 def test_the_number_of_nodes_may_be_a_toml_number(tmp_path):
     (tmp_path / "pyproject.toml").write_text("[tool.pytest]\nsamsa_nodes = 1\n")
     (tmp_path / "test_one.py").write_text("def test_one(samsa):\n    assert len(samsa.schema_registry_urls) == 1\n")
+    result = subprocess.run([sys.executable, "-m", "pytest"], cwd=tmp_path, capture_output=True, encoding="utf-8")
+    assert result.returncode == 0, result.stdout
+
+
+def test_kafka_timing_is_an_option_of_the_fixture(samsa_session, tmp_path):
+    def session_timeout(cluster):
+        resource = ConfigResource("broker", "1")
+        admin = AdminClient(cluster.client_config)
+        return admin.describe_configs([resource])[resource].result(60)["broker.session.timeout.ms"].value
+
+    assert session_timeout(samsa_session) != "9000"
+    (tmp_path / "pytest.ini").write_text("[pytest]\nsamsa_nodes = 1\nsamsa_kafka_timing = true\n")
+    (tmp_path / "test_timing.py").write_text(
+        "from confluent_kafka.admin import AdminClient, ConfigResource\n"
+        + textwrap.dedent(inspect.getsource(session_timeout))
+        + "def test_timing(samsa):\n    assert session_timeout(samsa) == '9000'\n"
+    )
     result = subprocess.run([sys.executable, "-m", "pytest"], cwd=tmp_path, capture_output=True, encoding="utf-8")
     assert result.returncode == 0, result.stdout
 
