@@ -29,9 +29,8 @@ import { defaultPace, type RunPace } from './pace.ts'
 import type { FaultKind } from '../../common/fault-table.ts'
 import { playScenario, type Scenario } from './scenario.ts'
 import { faultScript } from './core/fault-script.ts'
-import { AdminJob } from './engine/admin-job.ts'
-import { GroupJob } from './engine/group-job.ts'
-import type { Job, JobContext } from './engine/job.ts'
+import type { Job } from './engine/job.ts'
+import { startJobs } from './engine/start-jobs.ts'
 
 /** Workload, faults and cluster of a run. */
 export interface RunOptions {
@@ -138,12 +137,6 @@ function observationOf({ observation, workload }: RunOptions): ObservationRates 
   )
 }
 
-function startJobs(workload: WorkloadKind, context: JobContext): readonly Job[] {
-  const has = (part: WorkloadKind): boolean => workload === part || workload === 'engine'
-  const groups = has('groups') ? [new GroupJob('classic', context), new GroupJob('consumer', context)] : []
-  return has('admin') ? [...groups, new AdminJob(context)] : groups
-}
-
 /** A single chaos run. An instance cannot be reused. */
 export class ChaosRun {
   readonly #options: RunOptions
@@ -186,6 +179,7 @@ export class ChaosRun {
       add: (event) => {
         this.#recorder.add(event)
         this.#mixed?.onFault(event)
+        if (event.e === 'fault') for (const job of this.#jobs) job.onFault?.(event)
       },
     }
     this.#injector = new FaultInjector(deps, cluster, this.#faultLog, signal)
@@ -228,7 +222,7 @@ export class ChaosRun {
       const workload = (this.#workload = await this.#startWorkload())
       if (this.#options.workload === 'transactions') this.#startChain()
       const parts = { recorder: this.#recorder, clock: this.#deps.client.clock, pace: this.#pace }
-      this.#jobs = startJobs(this.#options.workload, { ...this.#options, ...parts, newClient: () => this.#client() })
+      this.#jobs = startJobs(this.#options.workload, { ...this.#options, ...parts, newClient: this.#client.bind(this) })
       const reading = this.#readers()
       const reads = reading.map((reader) => reader.run())
       const isHealthy = await this.#until(() => this.#isHealthy(0), this.#options.recoveryMs)
@@ -237,6 +231,8 @@ export class ChaosRun {
       const scenarioFailure = await this.#injectFaults()
       this.#phase = 'recovering'
       const recovered = await this.#recover(workload)
+      // Without a recovery, each of the final checks may time out, so they run concurrently.
+      const finishingJobs = recovered ? undefined : this.#finishJobs([])
       for (const reader of reading) reader.stop()
       await Promise.all(reads)
       this.#phase = 'reading'
@@ -245,8 +241,8 @@ export class ChaosRun {
       const isCopied = (await this.#chain?.finish(lastEnds, this.#options.recoveryMs)) ?? true
       const isVerified = (await this.#mixed?.verify()) ?? true
       // A run that has already failed does not wait for its groups to catch up.
-      const hasFailed = !recovered || this.#recorder.checker.anomalyCount > 0
-      const areJobsFinished = await this.#finishJobs(hasFailed ? [] : lastEnds)
+      const hasFailed = this.#recorder.checker.anomalyCount > 0
+      const areJobsFinished = await (finishingJobs ?? this.#finishJobs(hasFailed ? [] : lastEnds))
       this.#watcher.stop()
       await watching
       const { missed, crashes } = this.#injector
@@ -477,8 +473,8 @@ export class ChaosRun {
     return new UnhealthyClusterError('some partitions have not acknowledged a record', this.#watcher.partitions())
   }
 
-  #client(): Cluster {
-    const client = chaosClient(this.#options.brokers, this.#deps.client, this.#pace.client)
+  #client(bootstrap = this.#options.brokers): Cluster {
+    const client = chaosClient(bootstrap, this.#deps.client, this.#pace.client)
     this.#clients.push(client)
     return client
   }

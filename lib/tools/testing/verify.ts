@@ -78,7 +78,7 @@ export async function verify(nodes: TestNodes, options: VerifyOptions, start: St
   )
   const { normal } = baseline.learned
   const profile = profileOf(baseline.seen)
-  // A worker may react to a permanent error by crashing, which must not end the process of the test.
+  // A worker may react to a permanent error by crashing, and an in-process worker would crash the test too.
   const skipped = [...(options.skip ?? []), ...(workers.areProcesses ? [] : [rejectPoint])]
   const points = planCrashPoints(profile, kinds, seed).filter((point) => !skipped.includes(point))
   const durationMs = (options.seconds ?? 10) * 1000

@@ -4,7 +4,8 @@
  *
  *   node bin/build/run.js test/bench/planted/planted.bench.ts [--runs 10] [--jobs 2] [--builds FOLDER] [NAME…]
  *
- * `--builds` keeps the builds in a folder, and reuses those that it already has.
+ * `--builds` keeps the builds in a folder, and reuses those that it already has. The cluster of a run with a wrong
+ * verdict is copied to `dist-test`.
  */
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
@@ -53,15 +54,20 @@ async function check(name: string, dir: string): Promise<string> {
   const samsa = (words: string) =>
     runChild(process.execPath, [join(builds, name, 'bin/samsa.cjs'), ...words.split(' '), '--dir', dir])
   try {
-    stdoutOf('up', await samsa('up --port 0 --timeout 120'))
+    // A bug of the quorum can break the cluster while it starts, which does not test the command.
+    for (let attempt = 1; (await samsa('up --port 0 --timeout 60')).code !== 0; attempt++) {
+      if (name === 'none' || attempt === 3) return 'no verdict: the cluster did not start'
+      console.error(`${name}: replacing a cluster that did not start`)
+      await samsa('down --wipe --grace 0.1')
+    }
     const { stdout, stderr } = await samsa(`${command} --json`)
     const { passed, worst, crashes } = JSON.parse(stdout || '{}')
-    if (passed === true) return 'passed'
-    if (name === 'none')
-      await cp(dir, resolve('dist-test', `false-alarm-${Date.now()}`), {
+    if (passed !== (name === 'none'))
+      await cp(dir, resolve('dist-test', `wrong-verdict-${name}-${Date.now()}`), {
         recursive: true,
         filter: (path) => !/\.sock$/.test(path),
       })
+    if (passed === true) return 'passed'
     if (passed === undefined) return `no verdict: ${stderr.split('\n')[0]}`
     return `failed (${worst?.kind ?? (crashes > 0 ? 'crash' : 'no recovery')})`
   } finally {

@@ -1,4 +1,4 @@
-/** Tests what the verdict on an application says about its settings, and about faults without an effect. */
+/** Tests how the verdict on an application reports its settings, and faults without an effect. */
 import t from 'tap'
 import { judge } from '../../../lib/tools/chaos/core/application/verdict.ts'
 import { History } from './application-history.ts'

@@ -19,7 +19,7 @@ import { activityOf, Outages } from './outages.ts'
 import { PartitionChecker } from './partition-checker.ts'
 import { TransactionChecker, type TransactionCounts } from './transaction-checker.ts'
 import { checkAdministration } from './admin/linearizability.ts'
-import { type AdminOperation, describeOperation } from './admin/operations.ts'
+import { type AdminOperation, changedResources, describeOperation } from './admin/operations.ts'
 import { GroupChecker } from './group-checker.ts'
 
 /** The result of a run. */
@@ -37,6 +37,8 @@ export interface Verdict {
   readonly worst: { readonly anomaly: Anomaly; readonly fault: FaultEvent | undefined } | undefined
   readonly offsetCommits: number
   readonly adminCalls: number
+  /** The kinds of resources that admin calls have changed. */
+  readonly adminResources: readonly AdminOperation['resource'][]
   readonly records: RecordCounts
   readonly transactions: TransactionCounts
   /** The statistics of the mixed workload, which are empty for other workloads. */
@@ -191,6 +193,7 @@ export class HistoryChecker {
       worst: worst && { anomaly: worst, fault: this.#faultBefore(worst) },
       offsetCommits: this.#groups.commits,
       adminCalls: this.#calls.size,
+      adminResources: changedResources([...this.#calls.keys()]),
       records: { ...this.#counts },
       transactions: this.#transactions.counts,
       mixed: this.#mixed,

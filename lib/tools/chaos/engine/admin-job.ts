@@ -1,32 +1,48 @@
 /**
- * Concurrent administration. Each step in the life of a short-lived topic goes to all brokers concurrently, so both
- * sides of a network partition decide it. New names keep the history of each resource short enough to check.
+ * Concurrent administration. Each step in the life of a short-lived topic, ACL or user goes to all brokers
+ * concurrently, so both sides of a network partition decide it. New names keep the history of each resource short
+ * enough to check.
  */
 import { createTopics, deleteTopics } from '../../../client/admin/topics.ts'
-import type { Millis } from '../../../common/ids.ts'
+import { ResponseError } from '../../../client/errors.ts'
+import type { Millis, NodeId } from '../../../common/ids.ts'
 import { delay } from '../../../io/delay.ts'
+import type { FaultEvent } from '../core/events.ts'
 import { AdminCalls } from './admin-calls.ts'
 import type { Job, JobContext } from './job.ts'
+import { type SecurityResource, securityResources } from './security-resources.ts'
 
 /** Shorter than the time for which an isolated controller stays active, so that it always receives a creation. */
 const creationIntervalMs: Millis = 900
 /** The time between writing and checking a topic, which spans a typical fault. */
 const lifetimeMs: Millis = 6000
-/** The limit on the topics that wait for their check during an outage. */
+/** The limit on the topics that wait for their check during an outage. Faults may add as many again. */
 const maxTopics = 16
 
 export class AdminJob implements Job {
   readonly #context: JobContext
   readonly #stop = new AbortController()
   readonly #names: string[] = []
+  readonly #active = new Set<Promise<void>>()
   /** Unused sets of connections to all brokers. A request on a shared connection would wait for the ones before it. */
   readonly #idle: (readonly AdminCalls[])[] = []
   readonly #running: Promise<void>
+  /** The kinds of resources that the cluster supports. Each topic shares its name with one such resource. */
+  readonly #supported = new Set(securityResources)
   hasStarted = false
 
   constructor(context: JobContext) {
     this.#context = context
     this.#running = this.#run()
+  }
+
+  /**
+   * Writes through each affected broker alone, before that broker can notice the fault. If the other brokers received
+   * the same change, their success could hide its loss.
+   */
+  onFault({ nodes }: FaultEvent): void {
+    for (const { id } of this.#context.brokers)
+      if (nodes.includes(id) && this.#active.size < 2 * maxTopics) this.#startTest(id)
   }
 
   async finish(): Promise<void> {
@@ -37,9 +53,11 @@ export class AdminJob implements Job {
     await retry(() =>
       createTopics(client, [{ name: marker, partitions: 1, replicationFactor, configs: {} }], recoveryMs),
     )
+    const connections = this.#connections()
     const remaining = await Promise.all(
-      this.#connections().map((calls) => retry(() => calls.readTopics(this.#names, marker, startedAt))),
+      connections.map((calls) => retry(() => calls.readAll(this.#names, this.#supported, marker, startedAt))),
     )
+    for (const resource of this.#supported) await retry(async () => connections[0]?.removeAll(resource, this.#names))
     await retry(() => deleteTopics(client, [marker, ...new Set(remaining.flat())], recoveryMs))
   }
 
@@ -49,37 +67,62 @@ export class AdminJob implements Job {
   }
 
   async #run(): Promise<void> {
-    const { topic, clock } = this.#context
-    const active = new Set<Promise<void>>()
-    for (const { signal } = this.#stop; !signal.aborted; await delay(clock, creationIntervalMs, signal)) {
-      if (active.size >= maxTopics) continue
-      const name = `${topic}-admin-${this.#names.length}`
-      this.#names.push(name)
-      const testing = this.#testTopic(name).finally(() => active.delete(testing))
-      active.add(testing)
-    }
-    await Promise.all(active)
+    const { clock } = this.#context
+    const { signal } = this.#stop
+    while (!signal.aborted && !(await this.#onBrokers((calls) => this.#detectSupport(calls))))
+      await delay(clock, creationIntervalMs, signal)
+    for (; !signal.aborted; await delay(clock, creationIntervalMs, signal))
+      if (this.#active.size < maxTopics) this.#startTest()
+    await Promise.all(this.#active)
   }
 
-  async #testTopic(name: string): Promise<void> {
+  async #detectSupport(calls: AdminCalls): Promise<void> {
+    for (const resource of securityResources) {
+      try {
+        await calls.list(resource)
+      } catch (error) {
+        const name = error instanceof ResponseError ? error.error : undefined
+        if (name !== 'SECURITY_DISABLED' && name !== 'CLUSTER_AUTHORIZATION_FAILED') throw error
+        this.#supported.delete(resource)
+      }
+    }
+  }
+
+  /** Tests resources with a new name. They are written through `writer`, or through all brokers by default. */
+  #startTest(writer?: NodeId): void {
+    const name = `${this.#context.topic}-admin-${this.#names.length}`
+    const resource = [...this.#supported][this.#names.length % this.#supported.size]
+    this.#names.push(name)
+    const testing = this.#test(name, resource, writer).finally(() => this.#active.delete(testing))
+    this.#active.add(testing)
+  }
+
+  async #test(name: string, resource: SecurityResource | undefined, writer: NodeId | undefined): Promise<void> {
     const { clock, recorder } = this.#context
-    await this.#onAllBrokers((calls) => calls.create(name))
-    if (await this.#onAllBrokers((calls) => calls.setConfig(name))) this.hasStarted = true
+    await Promise.all([
+      this.#onBrokers((calls) => calls.create(name), writer),
+      resource && this.#onBrokers((calls) => calls.set(resource, name), writer),
+    ])
+    if (await this.#onBrokers((calls) => calls.setConfig(name), writer)) this.hasStarted = true
     // A signal warns about more than ten listeners, so each topic derives its own.
     await delay(clock, lifetimeMs, AbortSignal.any([this.#stop.signal]))
     const startedAt = recorder.now()
-    // A deletion before a successful read would hide the loss of the topic.
-    while (!(await this.#onAllBrokers((calls) => calls.read(name, startedAt)))) {
+    const reads: boolean[] = []
+    // A deletion before a successful read would hide a loss, so a resource that was not read stays until the end.
+    while (!(await this.#onBrokers(async (calls) => reads.push(await calls.read(name, resource, startedAt))))) {
       if (this.#stop.signal.aborted) return
       await delay(clock, creationIntervalMs)
     }
-    await this.#onAllBrokers((calls) => calls.delete(name))
+    await Promise.all([
+      this.#onBrokers((calls) => calls.delete(name)),
+      resource && reads.includes(true) ? this.#onBrokers((calls) => calls.remove(resource, name)) : undefined,
+    ])
   }
 
-  /** Returns whether any of the calls had a definite outcome. */
-  async #onAllBrokers(call: (calls: AdminCalls) => Promise<void>): Promise<boolean> {
+  /** Calls one broker, or all by default. Returns whether any of the calls had a definite outcome. */
+  async #onBrokers(call: (calls: AdminCalls) => Promise<unknown>, only?: NodeId): Promise<boolean> {
     const connections = this.#connections()
-    const results = await Promise.allSettled(connections.map(call))
+    const results = await Promise.allSettled(connections.filter(({ broker }) => broker === (only ?? broker)).map(call))
     for (const result of results)
       if (result.status === 'rejected') this.#context.recorder.trouble('admin', result.reason)
     this.#idle.push(connections)
@@ -87,6 +130,6 @@ export class AdminJob implements Job {
   }
 
   #connections(): readonly AdminCalls[] {
-    return this.#idle.pop() ?? this.#context.brokers.map(({ id }) => new AdminCalls(id, this.#context))
+    return this.#idle.pop() ?? this.#context.brokers.map((broker) => new AdminCalls(broker, this.#context))
   }
 }

@@ -38,7 +38,7 @@ export async function injectFor(
   flags: ProcessFlags,
   inject: () => Promise<readonly NodeId[]>,
 ): Promise<number> {
-  // This folder tells `samsa exec` that a failover was intended. A full disk must not prevent the fault.
+  // `samsa exec` treats failovers as intended if this folder exists. A full disk must not prevent the fault.
   await createDirectory(historiesPath((await requireState(flags.dir)).dir)).catch(() => undefined)
   if (flags.for === undefined) return inject().then(() => exit.ok)
   const holdMs = parseTimeLimit('--for', flags.for)

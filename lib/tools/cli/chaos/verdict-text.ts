@@ -51,6 +51,7 @@ export function printVerdictJson(verdict: Verdict, { history, repeat, script }: 
     worst: verdict.worst === undefined ? null : { ...verdict.worst.anomaly, fault: verdict.worst.fault?.id ?? null },
     offsetCommits: verdict.offsetCommits,
     adminCalls: verdict.adminCalls,
+    adminResources: verdict.adminResources,
     records,
     transactions,
     ...(begun?.workload === 'mixed' ? { mixed: verdict.mixed } : {}),
@@ -132,9 +133,10 @@ export async function printVerdict(verdict: Verdict, { history, repeat, script }
 }
 
 function printScope(verdict: Verdict): void {
-  const { begun, offsetCommits, adminCalls } = verdict
+  const { begun, offsetCommits, adminCalls, adminResources } = verdict
+  const changed = adminResources.map((kind) => (kind === 'acl' ? 'ACLs' : `${kind}s`)).join(', ') || 'no changes'
   if (offsetCommits > 0) print(`${plural(offsetCommits, 'committed offset')} of consumer groups checked.`)
-  if (adminCalls > 0) print(`${plural(adminCalls, 'admin call')} checked for linearizability.`)
+  if (adminCalls > 0) print(`${plural(adminCalls, 'admin call')} checked for linearizability (${changed}).`)
   if (begun !== undefined) print(`Tested:  acks=${begun.acks ?? 'all'}, ${describeDurability(begun)}`)
   for (const gap of gapsOf(verdict)) print(styled(gap, 'yellow'))
 }

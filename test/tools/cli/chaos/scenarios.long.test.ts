@@ -68,6 +68,7 @@ t.test('the workload "engine" checks offsets and admin calls, and so does a chec
   const verdict = await json('chaos run --workload engine --rate 100 --recovery 120 --faults kill --seconds 3 --seed 1')
   const { offsetCommits, adminCalls, history } = verdict
   assertMatch(t, verdict, { passed: true, offsetCommits: between(1, Infinity), adminCalls: between(1, Infinity) })
+  t.strictSame(verdict.adminResources, ['config', 'topic', 'user'], 'the cluster has no authorizer')
   assertMatch(t, await json(`chaos check ${history}`), { passed: true, offsetCommits, adminCalls })
 })
 

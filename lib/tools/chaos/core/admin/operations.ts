@@ -52,6 +52,12 @@ export function isChange({ action }: AdminOperation): boolean {
   return action !== 'read' && action !== 'use'
 }
 
+/** Returns the kinds of resources with an acknowledged change, in alphabetical order. */
+export function changedResources(history: readonly AdminOperation[]): readonly AdminOperation['resource'][] {
+  const changes = history.filter((operation) => isChange(operation) && operation.outcome === 'ok')
+  return [...new Set(changes.map(({ resource }) => resource))].sort()
+}
+
 /** Describes an operation for a report. */
 export function describeOperation(operation: AdminOperation): string {
   const { resource, name, action, value, outcome, startedAt, endedAt } = operation
