@@ -169,7 +169,7 @@ export class ChaosRun {
       nodes: options.nodes,
       brokers: options.brokers.map(({ id }) => id),
       leaderOf: (partition: number) => this.#watcher.partitions()[partition]?.leader,
-      isHealthy: (sinceMs: Millis) => this.#isHealthy(sinceMs),
+      isHealthy: (sinceMs: Millis) => this.#isHealthy(sinceMs) && !this.#jobs.some((job) => job.isBusy === true),
       // In a mixed run, wait longer for a healthy cluster, because the next fault could end a stall undetected.
       ...(this.#mixed === undefined ? {} : { patienceMs: 2 * stallMs }),
     }
@@ -240,9 +240,7 @@ export class ChaosRun {
       const lastEnds = ends.map((end) => end?.[1])
       const isCopied = (await this.#chain?.finish(lastEnds, this.#options.recoveryMs)) ?? true
       const isVerified = (await this.#mixed?.verify()) ?? true
-      // A run that has already failed does not wait for its groups to catch up.
-      const hasFailed = this.#recorder.checker.anomalyCount > 0
-      const areJobsFinished = await (finishingJobs ?? this.#finishJobs(hasFailed ? [] : lastEnds))
+      const areJobsFinished = await (finishingJobs ?? this.#finishJobs(lastEnds))
       this.#watcher.stop()
       await watching
       const { missed, crashes } = this.#injector

@@ -34,6 +34,8 @@ assert(
 const [command] = /chaos run --workload engine .*/.exec(await readFile('docs/test/cluster-faults.md', 'utf8'))
 const folder = await temporaryFolder()
 const builds = resolve(values.builds ?? folder)
+/** The duration of the command, by the folder of its cluster. */
+const seconds = new Map<string, number>()
 
 async function copySource(name: string): Promise<void> {
   const root = join(builds, name)
@@ -60,7 +62,9 @@ async function check(name: string, dir: string): Promise<string> {
       console.error(`${name}: replacing a cluster that did not start`)
       await samsa('down --wipe --grace 0.1')
     }
+    const startedAt = performance.now()
     const { stdout, stderr } = await samsa(`${command} --json`)
+    seconds.set(dir, Math.round((performance.now() - startedAt) / 1000))
     const { passed, worst, crashes } = JSON.parse(stdout || '{}')
     if (passed !== (name === 'none'))
       await cp(dir, resolve('dist-test', `wrong-verdict-${name}-${Date.now()}`), {
@@ -86,10 +90,10 @@ try {
   const counts = new Map<string, number>()
   const work = async (): Promise<void> => {
     for (let name = queue.shift(); name !== undefined; name = queue.shift()) {
-      const startedAt = performance.now()
-      const row = `${name}: ${await check(name, join(folder, `cluster-${queue.length}`))}`
+      const dir = join(folder, `cluster-${queue.length}`)
+      const row = `${name}: ${await check(name, dir)}`
       counts.set(row, (counts.get(row) ?? 0) + 1)
-      console.error(`${row} in ${Math.round((performance.now() - startedAt) / 1000)} s`)
+      console.error(`${row} in ${seconds.get(dir) ?? 0} s`)
     }
   }
   await Promise.all(range(Number(values.jobs)).map(work))

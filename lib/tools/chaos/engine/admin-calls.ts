@@ -21,7 +21,7 @@ type Call = Pick<AdminOperation, 'resource' | 'name' | 'action' | 'value'>
 const [checkedConfig, markerConfig] = ['retention.ms', 'retention.bytes']
 const [topicResource, topicConfigSource] = [2, 1]
 /** The broker's own timeout. It must respond before it notices that it is cut off, and disconnects its clients. */
-const timeoutMs: Millis = 700
+const timeoutMs: Millis = 500
 /** The number of successive controllers to which a broker is assumed to forward one request, at most. */
 const maxForwards = 3
 

@@ -12,11 +12,13 @@ import { AdminCalls } from './admin-calls.ts'
 import type { Job, JobContext } from './job.ts'
 import { type SecurityResource, securityResources } from './security-resources.ts'
 
-/** Shorter than the time for which an isolated controller stays active, so that it always receives a creation. */
+/** The interval of creations. They are skipped while the cluster is busy, where more load would cause timeouts. */
 const creationIntervalMs: Millis = 900
+/** The cluster counts as busy while a call takes longer than this, and afterwards for as long as that call took. */
+const promptMs: Millis = 400
 /** The time between writing and checking a topic, which spans a typical fault. */
 const lifetimeMs: Millis = 6000
-/** The limit on the topics that wait for their check during an outage. Faults may add as many again. */
+/** The limit on the topics that wait for their check during an outage. Faults may add about as many again. */
 const maxTopics = 16
 
 export class AdminJob implements Job {
@@ -29,6 +31,8 @@ export class AdminJob implements Job {
   readonly #running: Promise<void>
   /** The kinds of resources that the cluster supports. Each topic shares its name with one such resource. */
   readonly #supported = new Set(securityResources)
+  readonly #inFlight = new Set<{ readonly startedAt: Millis }>()
+  #busyUntil: Millis = 0
   hasStarted = false
 
   constructor(context: JobContext) {
@@ -36,13 +40,19 @@ export class AdminJob implements Job {
     this.#running = this.#run()
   }
 
+  get isBusy(): boolean {
+    const now = this.#context.recorder.now()
+    return now < this.#busyUntil || [...this.#inFlight].some(({ startedAt }) => now - startedAt > promptMs)
+  }
+
   /**
    * Writes through each affected broker alone, before that broker can notice the fault. If the other brokers received
-   * the same change, their success could hide its loss.
+   * the same change, their success could hide its loss. One more change goes to all brokers, even if they are busy.
    */
   onFault({ nodes }: FaultEvent): void {
-    for (const { id } of this.#context.brokers)
-      if (nodes.includes(id) && this.#active.size < 2 * maxTopics) this.#startTest(id)
+    if (this.#active.size >= 2 * maxTopics) return
+    for (const { id } of this.#context.brokers) if (nodes.includes(id)) this.#startTest(id)
+    this.#startTest()
   }
 
   async finish(): Promise<void> {
@@ -72,7 +82,7 @@ export class AdminJob implements Job {
     while (!signal.aborted && !(await this.#onBrokers((calls) => this.#detectSupport(calls))))
       await delay(clock, creationIntervalMs, signal)
     for (; !signal.aborted; await delay(clock, creationIntervalMs, signal))
-      if (this.#active.size < maxTopics) this.#startTest()
+      if (this.#active.size < maxTopics && !this.isBusy) this.#startTest()
     await Promise.all(this.#active)
   }
 
@@ -122,9 +132,14 @@ export class AdminJob implements Job {
   /** Calls one broker, or all by default. Returns whether any of the calls had a definite outcome. */
   async #onBrokers(call: (calls: AdminCalls) => Promise<unknown>, only?: NodeId): Promise<boolean> {
     const connections = this.#connections()
+    const { recorder } = this.#context
+    const round = { startedAt: recorder.now() }
+    this.#inFlight.add(round)
     const results = await Promise.allSettled(connections.filter(({ broker }) => broker === (only ?? broker)).map(call))
-    for (const result of results)
-      if (result.status === 'rejected') this.#context.recorder.trouble('admin', result.reason)
+    this.#inFlight.delete(round)
+    const elapsedMs = recorder.now() - round.startedAt
+    if (elapsedMs > promptMs) this.#busyUntil = Math.max(this.#busyUntil, recorder.now() + elapsedMs)
+    for (const result of results) if (result.status === 'rejected') recorder.trouble('admin', result.reason)
     this.#idle.push(connections)
     return results.some(({ status }) => status === 'fulfilled')
   }

@@ -17,6 +17,8 @@ import type { Job, JobContext } from './job.ts'
 type Protocol = 'classic' | 'consumer'
 
 const commitIntervalMs: Millis = 600
+/** The downtime of groups is not measured, so they fetch less often than the readers. */
+const fetchWaitMs: Millis = 1000
 /** The lifetimes of the two members differ, so that they are rarely replaced together. */
 const lifetimesMs: readonly Millis[] = [11_000, 17_000]
 /** A member whose departure was lost in a fault keeps its partitions for this long, by default. */
@@ -28,8 +30,8 @@ export class GroupJob implements Job {
   readonly #client: Cluster
   readonly #coordinator: GroupCoordinator
   readonly #stop = new AbortController()
-  /** The members, with the times at which they are due for replacement. */
-  readonly #members = new Map<GroupConsumer, Millis>()
+  /** A lifetime starts at the first commit. Otherwise, slow rebalances could replace every member before it commits. */
+  readonly #members = new Map<GroupConsumer, { readonly lifetimeMs: Millis; dueAt?: Millis }>()
   /** The offset after the last record that any member has received, by partition. */
   readonly #positions = new Map<number, Offset>()
   readonly #running: Promise<unknown>
@@ -48,9 +50,11 @@ export class GroupJob implements Job {
   }
 
   async finish(ends: readonly (Offset | undefined)[]): Promise<void> {
-    const { clock, recoveryMs, pace } = this.#context
+    const { clock, recoveryMs, pace, recorder } = this.#context
     const deadline = clock.monotonic() + recoveryMs + consumerSessionMs
     while (ends.some((end = 0, partition) => (this.#positions.get(partition) ?? 0) < end)) {
+      // A run that has already failed does not wait for its groups to catch up.
+      if (recorder.checker.anomalyCount > 0) break
       if (clock.monotonic() > deadline) throw new Error(`group ${this.#group} has not received all records`)
       await delay(clock, pace.recoveryPollMs)
     }
@@ -72,7 +76,7 @@ export class GroupJob implements Job {
   }
 
   async #consume(client: Cluster, protocol: Protocol, lifetimeMs: Millis): Promise<void> {
-    const { topic, clock, pace } = this.#context
+    const { topic } = this.#context
     const member = new GroupConsumer(client, {
       groupId: this.#group,
       topics: [topic],
@@ -83,9 +87,9 @@ export class GroupJob implements Job {
       sessionTimeoutMs: 6000,
       heartbeatIntervalMs: 500,
       rebalanceTimeoutMs: 10_000,
-      consumer: readingOptions(pace),
+      consumer: readingOptions({ fetchWaitMs }),
     })
-    this.#members.set(member, clock.monotonic() + lifetimeMs)
+    this.#members.set(member, { lifetimeMs })
     try {
       await this.#read(member)
     } finally {
@@ -106,10 +110,12 @@ export class GroupJob implements Job {
 
   async #commitAll(): Promise<void> {
     await this.#recordOffsets(answerTimeoutMs)
-    for (const [member, dueAt] of this.#members) {
-      await this.#commit(member)
+    for (const [member, life] of this.#members) {
+      if (!(await this.#commit(member))) continue
+      const now = this.#context.clock.monotonic()
+      life.dueAt ??= now + life.lifetimeMs
       // The coordinator has just responded, so the departure is unlikely to be lost, which would stall the group.
-      if (this.#context.clock.monotonic() > dueAt) return member.close()
+      if (now > life.dueAt) return member.close()
     }
   }
 
@@ -122,15 +128,18 @@ export class GroupJob implements Job {
       recorder.add({ ...event, partition, offset: offsets.get(partition) ?? -1 })
   }
 
-  /** Commits without a retry, because the checker must know every attempt that may take effect later. */
-  async #commit({ membership, assignment }: GroupConsumer): Promise<void> {
+  /**
+   * Commits without a retry, because the checker must know every attempt that may take effect later. Returns false if
+   * the member has no partitions.
+   */
+  async #commit({ membership, assignment }: GroupConsumer): Promise<boolean> {
     const { topic: name, recorder } = this.#context
     const partitions = assignment.map(({ partition }) => ({
       partitionIndex: partition,
       committedOffset: this.#positions.get(partition) ?? 0,
       committedMetadata: '',
     }))
-    if (membership === undefined || partitions.length === 0) return
+    if (membership === undefined || partitions.length === 0) return false
     const { memberId, epoch: generationIdOrMemberEpoch } = membership
     let isAcknowledged = false
     try {
@@ -141,6 +150,7 @@ export class GroupJob implements Job {
         errorOf: ({ topics }) => ({ code: topics[0]?.partitions.find(({ errorCode }) => errorCode)?.errorCode ?? 0 }),
       })
       this.hasStarted = isAcknowledged = true
+      return true
     } finally {
       for (const { partitionIndex: partition, committedOffset: offset } of partitions)
         recorder.add({ e: 'commit', t: recorder.now(), group: this.#group, partition, offset, isAcknowledged })

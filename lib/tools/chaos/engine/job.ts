@@ -24,6 +24,8 @@ export interface JobContext {
 export interface Job {
   /** Whether the job has done work that a fault could destroy. */
   readonly hasStarted: boolean
+  /** Whether the cluster is behind with the job's calls, so that it could not decide new ones during a short fault. */
+  readonly isBusy?: boolean
   /** Called when a fault has been injected. */
   onFault?(fault: FaultEvent): void
   /** Makes the final checks on the healed cluster, and removes the job's resources. Rejects if that is not possible. */
