@@ -24,7 +24,8 @@ const [host, port] = cluster.bootstrap.split(':')
 const brokers = [{ id: 1, host, port: Number(port) }]
 
 function newClient() {
-  const client = chaosClient(brokers, { clock: systemClock, random: systemRandom, connect: connectTcp })
+  const deps = { clock: systemClock, random: systemRandom, connect: connectTcp }
+  const client = chaosClient(brokers, deps, { connectTimeoutMs: timeoutMs, requestTimeoutMs: timeoutMs })
   t.teardown(() => client.close())
   return client
 }
@@ -32,12 +33,11 @@ function newClient() {
 t.test('writes when a fault begins, reports exactly the lost resources, and leaves none behind', async (t) => {
   const history: AdminOperation[] = []
   const recorder = { now: () => performance.now(), add: ({ operation }) => history.push(operation), trouble() {} }
-  // No timer fires, so only faults add resources after the first, and all are read at the end.
+  // No timer fires, so the job needs faults to write both kinds of resources, and reads them only at the end.
   const clock = { ...systemClock, after: () => ({ cancel() {} }) }
   const job = new AdminJob({ topic: 'run', replicas: 1, brokers, recoveryMs: timeoutMs, recorder, clock, newClient })
   const written = (kind: string) => history.find(({ resource, outcome }) => resource === kind && outcome === 'ok')?.name
-  await until('the first call', () => history.length > 0)
-  for (let fault = 0; fault < 3; fault++) job.onFault({ nodes: [1] })
+  for (let fault = 0; fault < 2; fault++) job.onFault({ nodes: [1] })
   const [acl, user] = [await until('an ACL', () => written('acl')), await until('a user', () => written('user'))]
   const admin = newClient()
   await deleteAcls(admin, [{ resourceName: acl }], timeoutMs)
