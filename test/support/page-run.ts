@@ -34,7 +34,7 @@ export interface PageRun {
   readonly instead?: Readonly<Record<string, string>>
   /** Commands that cannot run in a test, with the reason. */
   readonly omitted?: Readonly<Record<string, string>>
-  /** Whether new clusters get `--secure`. */
+  /** Whether new clusters get `--secure`, and commands with `--bootstrap` get the administrator's credentials. */
   readonly isSecure?: boolean
   /** Runs all `samsa` commands on another system. */
   readonly system?: OtherSystem
@@ -55,6 +55,7 @@ const commands = ({ system, isSecure, configs = patientDetectors }: PageRun) => 
   samsa: `#!/bin/sh
 case "$1 $*" in
   *--port*) ;;
+  *--bootstrap*) ${isSecure ? 'set -- "$@" --command-config .samsa/security/admin.properties' : ''} ;;
   up*) [ -e .samsa/cluster.json ] || set -- "$@" --port 0 ${setOptions(configs)}${isSecure ? ' --secure' : ''} ;;
 esac
 exec ${system === undefined ? `"${process.execPath}" "${program}"` : `"${system.launcher}"`} "$@"
@@ -196,7 +197,7 @@ export async function runPage(t: Test, path: string, page: PageRun): Promise<voi
     const file = /^cat (\S+)$/.exec(command.text)?.[1]
     if (file !== undefined) await writeFile(join(work, file), command.output ?? '')
     // A secure cluster prints further lines when it starts.
-    const shown = page.isSecure && command.text.startsWith('samsa up') ? { text: command.text } : command
+    const shown = page.isSecure && command.text.startsWith('samsa up') ? { ...command, output: undefined } : command
     await check(t, shell, shown, instead[command.text] ?? command.text)
   }
   t.comment(`${path}: ${run.length} of ${found.length} commands`)

@@ -177,11 +177,14 @@ ${firstProgram('docs/test/temporary-clusters.md', '## Inject faults')}`,
   },
 }
 
-const isOnlySecure = process.env['PAGES'] === 'secured'
-for (const [path, page] of isOnlySecure ? [] : Object.entries(pages))
+/** If this pattern is set, only the matching pages run, and only on secured clusters. */
+const pattern = process.env['SECURED_PAGES']
+for (const [path, page] of pattern === undefined ? Object.entries(pages) : [])
   t.test(path, { buffered: true }, (t) => runPage(t, path, page))
 
-/** The pages that also run on a secured cluster. The seed selects one of them. */
-const securable = ['docs/start/topics.md', 'docs/operate/backup.md']
-for (const path of isOnlySecure ? securable : [securable[chooseSeed() % securable.length]])
+/** The example programs of the excluded pages have no credentials, or create their own clusters. */
+const securable = Object.keys(pages).filter((path) => !/share-groups|temporary-clusters|fixtures-by/.test(path))
+const secured =
+  pattern === undefined ? [securable[chooseSeed() % securable.length]] : securable.filter((path) => path.match(pattern))
+for (const path of secured)
   t.test(`${path}, secured`, { buffered: true }, (t) => runPage(t, path, { ...pages[path], isSecure: true }))
