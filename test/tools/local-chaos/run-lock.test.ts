@@ -26,7 +26,7 @@ t.test('takes over the lock of a process that has exited, or that ran before a r
   }
 })
 
-t.test('rejects a second run, also if an earlier release holds the lock', async (t) => {
+t.test('rejects a second run, even if an earlier release holds the lock', async (t) => {
   const conflict = { exitCode: 6, message: `another chaos run (pid ${process.pid}) is in progress on this cluster.` }
   await withRunLock(dir, () => assertRejects(t, withRunLock(dir, work), conflict))
   await writeFile(runLockPath, String(process.pid))
