@@ -37,12 +37,16 @@ const entries: Record<string, readonly (readonly [test: RegExp, failure: Matcher
   'unstable API versions': [[/ApiVersions/, /max version for API key 22|was: < InitProducerId\(22\): 0 to 5/]],
   '`--bootstrap-controller`': [
     [/^ControllerMutationQuota|WithDeletionDisabled/, /^line 91<112<120: EOFException/],
+    [/OutputUsingController/, lines(268)],
     [/ThroughControllerListener/, /API key/],
     [/^AclCommand.*AndBootstrapController/, /Exiting command/],
     [/BootstrapController|WithOfflineBroker|CliWithGroupDescribe/, /UnsupportedVersionException/],
   ],
   'Java plugins': [
     [/^StreamsGroupTopologyDescriptionRequestTest/, /topology description|was: <35>|^line 291/],
+    // The last step of this test waits for a topology description.
+    [/testDescribeStreamsGroups#/, /timed out after 60|<249<|^line 249/],
+    [/^EndToEndClusterId/, lines(133)],
     [/StreamsAssignorName/, /Invalid value custom|expected: <custom>/],
   ],
   'client telemetry': [
@@ -75,6 +79,7 @@ const entries: Record<string, readonly (readonly [test: RegExp, failure: Matcher
   ],
   'several log directories (JBOD)': [
     [/LogDir|LongTopicNames/, /LogDirNotFoundException/],
+    [/LogDirReassignment/, lines(705)],
     [/AlterReplicaLogDirs/, lines(765, 772)],
   ],
   'order of groups and members': [[/^(ListGroups|ConsumerGroupDescribe)RequestTest/, onlyInOrder]],
@@ -99,8 +104,13 @@ const entries: Record<string, readonly (readonly [test: RegExp, failure: Matcher
   'self-signed client certificates': [[/^SslEndToEnd/, /Consumed 0 records before timeout/]],
   'topic auto-creation with Metadata up to version 6': [[/testAutoTopicCreation#/, /^line 117<207:/]],
   'authorization of forwarded requests': [[/testDescribeNotAuthorized/, /TopicAuthorizationException/]],
+  'groups of a disabled protocol': [[/DeleteAllGroupsAfterVersionDowngrade/, lines(388, 389, 391, 392, 400)]],
   [internals]: [
-    // This test reads the metrics of its own JVM.
+    // These tests delete Kafka's marker file of a clean shutdown.
+    [/^EligibleLeaderReplicas/, lines(266, 267, 325, 326)],
+    // These tests read in-process metrics.
+    [/./, /Unable to find metric/],
+    [/testAuthentications/, /No successful authentications/],
     [/CorruptLz4/, lines(191, 196)],
     [/./, /the return value of "(Broker|Controller)Server\.\w+\(\)" is null/],
     // These tests expect the directory ids that they have written to meta.properties.

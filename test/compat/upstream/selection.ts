@@ -11,6 +11,8 @@ export const omittedClasses: readonly RegExp[] = [
   /AllocateProducerIds|BrokerRegistration|LogManagerIntegration|RaftClusterSnapshot/,
   // These tests read or corrupt the files in a log directory.
   /LogRecovery|ServerShutdown/,
+  // The clients of these tests have self-signed certificates with the same subject.
+  /\.SslEndToEnd/,
   // This tool does not use a broker.
   /ConnectPluginPath/,
 ]

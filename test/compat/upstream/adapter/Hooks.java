@@ -46,7 +46,8 @@ public final class Hooks {
 
   public static boolean owns(Object self, String method) {
     if (self instanceof AssertionFailureBuilder) return mayContinue();
-    if (method.equals("createSslConfig")) return !Job.current().name.matches("(?i).*ssl.*");
+    if (method.equals("createSslConfig"))
+      return !Job.current().name.matches("(?i).*(ssl|ResetIntegration).*");
     return self == null || STAND_INS.containsKey(self) || Internals.owns(self, method);
   }
 
