@@ -146,7 +146,7 @@ ${firstProgram('docs/test/temporary-clusters.md', '## Inject faults')}`,
     omitted: {
       'samsa chaos run': aMinute,
       'samsa chaos run --faults wipe,rollback,kill': aMinute,
-      'samsa chaos run --workload engine --faults isolate,kill-all --hold 4s --seconds 12 --partitions 3 --rate 30 --seed 17':
+      'samsa chaos run --workload engine --faults isolate,kill-all --hold 4s --seconds 12 --partitions 3 --rate 12 --seed 17':
         'test/bench/planted runs it',
       'samsa chaos at before-offset-commit:error --group billing': 'needs a running application; test/tools/chaos',
       'samsa chaos at after-produce:drop --topic invoices': 'needs a running application; test/tools/chaos',
