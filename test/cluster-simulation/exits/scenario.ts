@@ -19,12 +19,15 @@ async function withCluster(seed, configs, work) {
   }
 }
 
-/** Returns the simulated time from a kill until all other nodes know that the broker is fenced. */
+/**
+ * Returns the simulated time from a kill until the other voters have applied the fencing. A node that does not vote can
+ * learn of it later, because it polls for a new controller.
+ */
 export const timeToFence = (seed, role, configs) =>
   withCluster(seed, configs, async ({ cluster, world: { events } }) => {
     const controller = cluster.nodes[0].running.quorum.leader
     const id = { controller, voter: (controller % 3) + 1, broker: 4 }[role]
-    const others = cluster.nodes.filter((node) => node.id !== id)
+    const others = cluster.nodes.filter((node) => node.id !== id && node.isController)
     const killedAt = events.now
     cluster.kill(cluster.nodes[id - 1])
     const isFenced = () => others.every(({ running }) => running.quorum.image.brokers.get(id).fenced)

@@ -145,6 +145,7 @@ ${firstProgram('docs/test/temporary-clusters.md', '## Inject faults')}`,
     },
     omitted: {
       'samsa chaos run': aMinute,
+      'samsa up --secure': 'test/tools/cli/up/secure.long.test.ts',
       'samsa chaos run --faults wipe,rollback,kill': aMinute,
       'samsa chaos run --workload engine --faults isolate,kill-all --hold 4s --seconds 12 --partitions 3 --rate 12 --seed 17':
         'test/bench/planted runs it',
