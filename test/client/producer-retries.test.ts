@@ -26,6 +26,24 @@ t.test('a lost response does not cause duplicates', async (t) => {
   )
 })
 
+t.test('after a lost connection, the producer backs off only if the leader has not changed', async (t) => {
+  for (const [leader, backsOff] of [
+    [2, false],
+    [1, true],
+  ]) {
+    const { producer, fake, logs, cluster } = setup(3, 1)
+    await producer.send('t', { value: value(0) })
+    const arrivals = []
+    fake.intercept(produce, () => {
+      logs[0].leader = leader
+      return arrivals.push(fake.clock.monotonic()) === 1 ? 'closeAfter' : undefined
+    })
+    await producer.send('t', { value: value(1) })
+    t.equal(arrivals[1] - arrivals[0] >= cluster.options.retryBackoffMs / 2, backsOff, `leader ${leader}`)
+    t.strictSame(numbers(fake, 0), [0, 1])
+  }
+})
+
 t.test('the producer abandons a hung leader for the new leader without duplicates', async (t) => {
   for (const stored of [true, false]) {
     const { producer, fake, logs } = setup(3, 3, { batchBytes: 300 })

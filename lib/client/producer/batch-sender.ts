@@ -211,6 +211,7 @@ export class BatchSender {
       } catch (error) {
         for (const { topic } of queues) this.#cluster.markStale(topic)
         this.#postpone(queues, error)
+        this.#resumeAtNewLeader(leader, queues)
       }
     })
     return undefined
@@ -242,6 +243,18 @@ export class BatchSender {
       if (isTransient(error)) this.#expire(queue, this.#now())
       else this.#failReady(queue, failure)
     }
+  }
+
+  /** Ends the backoff of the queues whose unreachable leader already has a successor, as in KIP-951. */
+  #resumeAtNewLeader(lost: NodeId, queues: readonly BatchQueue[]): void {
+    const resume = async (queue: BatchQueue): Promise<void> => {
+      if (queue.ready.length === 0 || this.#stopped !== undefined) return
+      // The regular retry repeats a lookup that has failed, and handles its error.
+      const leader = await this.#cluster.leaderOf(queue.topic, queue.partition).catch(() => lost)
+      if (leader === lost) this.#cluster.markStale(queue.topic)
+      else queue.notBefore = 0
+    }
+    this.#prepare(`successor of ${lost}`, async () => void (await Promise.all(queues.map(resume))))
   }
 
   #failReady(queue: BatchQueue, failure: Error): void {
@@ -315,6 +328,7 @@ export class BatchSender {
   async #send(leader: NodeId, connection: Connection, sentEntries: readonly Entry[]): Promise<void> {
     // Batches that are no longer in flight have expired in the meantime.
     const pending = (): readonly Entry[] => sentEntries.filter(({ queue, batch }) => queue.inFlight.includes(batch))
+    const queues = sentEntries.map(({ queue }) => queue)
     this.#requestsInFlight.set(leader, (this.#requestsInFlight.get(leader) ?? 0) + 1)
     try {
       const { acks, requestTimeoutMs, responseGraceMs, transaction } = this.#options
@@ -327,7 +341,6 @@ export class BatchSender {
       }
       const sent =
         acks === 0 ? connection.sendOnly(produce, input, settings) : connection.request(produce, input, settings)
-      const queues = sentEntries.map(({ queue }) => queue)
       const response = await withLeaderWatch(this.#cluster, leader, queues, leaderCheckMs, sent, () =>
         connection.abandon('and other brokers report a new leader'),
       )
@@ -336,6 +349,7 @@ export class BatchSender {
     } catch (error) {
       for (const { queue, batch } of pending())
         this.#handleFailure(queue, batch, error instanceof Error ? error : new Error(String(error)))
+      this.#resumeAtNewLeader(leader, queues)
     } finally {
       this.#requestsInFlight.set(leader, (this.#requestsInFlight.get(leader) ?? 1) - 1)
       this.drain()
