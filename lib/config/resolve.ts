@@ -231,6 +231,9 @@ function listenerProblems(config: BrokerConfig): string[] {
 const clientListeners = (config: BrokerConfig, all: readonly ListenerAddress[]): ListenerAddress[] =>
   all.filter((listener) => !isForNodes(config, listener.name))
 
+/** The name of the listener at which other nodes connect. */
+export const peerListenerOf = (config: BrokerConfig): string => listenersOf(config).peer[0]?.name ?? ''
+
 /** The listeners of a valid config. */
 export function listenersOf(config: BrokerConfig): NodeListeners {
   const bound = parseListeners(config.listeners)

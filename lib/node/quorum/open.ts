@@ -3,7 +3,7 @@
  */
 import type { Millis, Uuid } from '../../common/ids.ts'
 import { parseVoters } from '../../config/quorum-addresses.ts'
-import { type BrokerConfig, explicit, listenersOf } from '../../config/resolve.ts'
+import { type BrokerConfig, explicit, peerListenerOf } from '../../config/resolve.ts'
 import type { Introduction } from '../rpc/introduction.ts'
 import { ActiveController } from './active-controller.ts'
 import { ClusterQuorum, type NodeQuorum } from './quorum.ts'
@@ -60,7 +60,7 @@ export async function openQuorum(options: OpenOptions, deps: OpenDeps): Promise<
     voterAddressProblem(voter, clusterId, await deps.askIntroduction(voter.address, timeoutMs))
   const controller = new ActiveController({ nodeId: self.id, config }, { ...deps, replica, checkVoter })
   const requestTimeoutMs: Millis = config['controller.quorum.request.timeout.ms']
-  const peerListener = listenersOf(config).peer[0]?.name ?? ''
+  const peerListener = peerListenerOf(config)
   const quorum = new ClusterQuorum(
     { nodeId: self.id, incarnationId: options.incarnationId, peerListener, requestTimeoutMs },
     { replica, controller, peers, clock, turns: deps.turns, random, logger },

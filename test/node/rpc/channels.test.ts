@@ -86,6 +86,23 @@ t.test('a channel that cannot connect borrows the connection of the other channe
   t.strictSame(one.events, ['connected 2', 'connected 3'])
 })
 
+t.test('a refusal proves no exit if the address also refused while the node was connected', async (t) => {
+  for (const [hasFirewall, cause] of [
+    [false, 'portClosed'],
+    [true, 'unknown'],
+  ]) {
+    const [one, two] = [await start(t, 1), await start(t, 2)]
+    const target = { nodeId: 2, address: `127.0.0.1:${await freePort()}` }
+    await ask(two, one.target, 'controller', 'connect')
+    if (hasFirewall) await ask(one, target, 'replica', 'fetch')
+    two.peers.cut()
+    await until('the connection has closed', () => one.causes.length > 0)
+    one.peers.connect(target)
+    await until('the port has refused', () => one.reasons.at(-1).includes('ECONNREFUSED'))
+    t.equal(one.causes.at(-1), cause)
+  }
+})
+
 t.test('a peer whose release does not support channels uses one connection for all services', async (t) => {
   const one = await start(t, 1)
   const earlier = await RawPeer.open((close) => t.teardown(close), one.port)

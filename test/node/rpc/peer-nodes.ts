@@ -53,6 +53,7 @@ export interface TestPeer {
   readonly events: string[]
   /** The reason for each `disconnected` call. */
   readonly reasons: string[]
+  readonly causes: string[]
   readonly warnings: string[]
 }
 
@@ -75,6 +76,7 @@ export async function startPeer(
   const warnings: string[] = []
   const events: string[] = []
   const reasons: string[] = []
+  const causes: string[] = []
   const deps = {
     clock,
     random: systemRandom,
@@ -99,12 +101,13 @@ export async function startPeer(
     },
     request: options.respond ?? ((_, __, payload) => Promise.resolve(payload)),
     connected: (peer) => void events.push(`connected ${peer.nodeId}`),
-    disconnected(id, reason) {
+    disconnected(id, reason, cause) {
       events.push(`disconnected ${id}`)
       reasons.push(reason)
+      causes.push(cause)
     },
   })
-  return { peers, local, port, target: { nodeId, address: `127.0.0.1:${port}` }, events, reasons, warnings }
+  return { peers, local, port, target: { nodeId, address: `127.0.0.1:${port}` }, events, reasons, causes, warnings }
 }
 
 /** Returns the identity of a new process with a new directory. */

@@ -4,7 +4,7 @@ import type { Channel, ChannelListener, Connect } from '../../../client/deps.ts'
 import { channelOver } from '../../../client/tcp.ts'
 import { type Address, parseAddress } from '../../../common/address.ts'
 import type { NodeId } from '../../../common/ids.ts'
-import { type BrokerConfig, listenersOf } from '../../../config/resolve.ts'
+import { type BrokerConfig, listenersOf, peerListenerOf } from '../../../config/resolve.ts'
 import { socketPair } from '../../../io/socket-pair.ts'
 import { peerAddressOf } from '../../metadata/peer-address.ts'
 import { type Delegation, delegationAccepted } from '../../../common/delegation.ts'
@@ -85,8 +85,6 @@ function open(deps: DelegationDeps, caller: Caller, listener: string, address: A
   const peer = parseAddress(peerAddressOf(nodeId, peerListenerOf(config), image) ?? '')
   return peer && peers.delegate(peer, delegation)
 }
-
-const peerListenerOf = (config: BrokerConfig): string => listenersOf(config).peer[0]?.name ?? ''
 
 function brokerAt({ view, listeners }: DelegationDeps, name: string, { host, port }: Address): NodeId | undefined {
   const isSame = (other: Address): boolean => other.host === host && other.port === port
