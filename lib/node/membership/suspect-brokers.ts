@@ -4,9 +4,8 @@
  *
  * - A broker that is disconnected but not fenced has probably crashed and is about to be fenced. Metadata that still
  *   listed it as a leader would cost the client another second, so the Metadata response waits for the fencing.
- * - A broker that is fenced but connected is hung or cannot reach the controller. When a broker is no longer listed,
- *   librdkafka discards related state, including new leaders that it has just learned, so Metadata responses list the
- *   broker a little longer.
+ * - When a broker is no longer listed, librdkafka discards related state, including new leaders that it has just
+ *   learned. Metadata responses therefore list a broker a little longer if it was fenced without a graceful shutdown.
  */
 import type { Millis, NodeId } from '../../common/ids.ts'
 import type { Clock, Timer } from '../../common/deps.ts'
@@ -17,10 +16,10 @@ import type { MetadataImage } from '../metadata/image.ts'
  * is assumed to be alive.
  */
 const fencingMs: Millis = 1000
-/**
- * How long a hung broker stays listed. By then, clients have timed out their requests to it and know the new leaders.
- */
-const listedMs: Millis = 8000
+/** A fenced broker that is still connected is hung, or cannot reach the controller. */
+type Failure = 'hung' | 'crashed'
+/** How long a failed broker stays listed. By then, clients have noticed the failure, and know the new leaders. */
+const listedMs: Readonly<Record<Failure, Millis>> = { hung: 8000, crashed: 500 }
 
 /** Combines the connection state and the metadata of each broker. */
 export class SuspectBrokers {
@@ -28,7 +27,7 @@ export class SuspectBrokers {
   #image: MetadataImage
   readonly #connected = new Set<NodeId>()
   readonly #disconnected = new Map<NodeId, Timer>()
-  readonly #hung = new Map<NodeId, Timer>()
+  readonly #listed = new Map<NodeId, { readonly failure: Failure; readonly timer: Timer }>()
   #waiting: (() => void)[] = []
 
   constructor(clock: Clock, image: MetadataImage) {
@@ -36,9 +35,13 @@ export class SuspectBrokers {
     this.#image = image
   }
 
-  /** The fenced brokers that Metadata responses should still list. */
-  get hung(): ReadonlySet<NodeId> {
-    return new Set(this.#hung.keys())
+  /**
+   * Returns the fenced brokers that a Metadata response should still list. A request that names no topic usually comes
+   * from a tool that counts the brokers, so it does not see a crashed one.
+   */
+  stillListed(namedTopics: number): ReadonlySet<NodeId> {
+    const shown = [...this.#listed].filter(([, { failure }]) => failure === 'hung' || namedTopics > 0)
+    return new Set(shown.map(([nodeId]) => nodeId))
   }
 
   /**
@@ -57,7 +60,7 @@ export class SuspectBrokers {
 
   /** Handles a lost connection. It is also called for each failed attempt to reconnect, which has no further effect. */
   disconnected(nodeId: NodeId): void {
-    this.#unlist(nodeId)
+    if (this.#listed.get(nodeId)?.failure === 'hung') this.#list(nodeId, 'crashed')
     if (!this.#connected.delete(nodeId) || !isUnfenced(this.#image, nodeId)) return
     this.#disconnected.get(nodeId)?.cancel()
     this.#disconnected.set(
@@ -70,20 +73,17 @@ export class SuspectBrokers {
     const previous = this.#image
     this.#image = image
     for (const nodeId of this.#disconnected.keys()) if (!isUnfenced(image, nodeId)) this.#settle(nodeId)
-    for (const nodeId of this.#hung.keys()) if (image.brokers.get(nodeId)?.fenced !== true) this.#unlist(nodeId)
+    for (const nodeId of this.#listed.keys()) if (image.brokers.get(nodeId)?.fenced !== true) this.#unlist(nodeId)
     for (const { brokerId, fenced, isShuttingDown } of image.brokers.values()) {
       const wasAlive = isUnfenced(previous, brokerId) && previous.brokers.get(brokerId)?.isShuttingDown === false
-      if (!wasAlive || !fenced || isShuttingDown || !this.#connected.has(brokerId)) continue
-      this.#hung.set(
-        brokerId,
-        this.#clock.after(listedMs, () => this.#unlist(brokerId)),
-      )
+      if (wasAlive && fenced && !isShuttingDown)
+        this.#list(brokerId, this.#connected.has(brokerId) ? 'hung' : 'crashed')
     }
   }
 
   close(): void {
     for (const nodeId of this.#disconnected.keys()) this.#settle(nodeId)
-    for (const nodeId of this.#hung.keys()) this.#unlist(nodeId)
+    for (const nodeId of this.#listed.keys()) this.#unlist(nodeId)
   }
 
   #settle(nodeId: NodeId): void {
@@ -94,9 +94,14 @@ export class SuspectBrokers {
     for (const resolve of waiting) resolve()
   }
 
+  #list(nodeId: NodeId, failure: Failure): void {
+    this.#unlist(nodeId)
+    this.#listed.set(nodeId, { failure, timer: this.#clock.after(listedMs[failure], () => this.#unlist(nodeId)) })
+  }
+
   #unlist(nodeId: NodeId): void {
-    this.#hung.get(nodeId)?.cancel()
-    this.#hung.delete(nodeId)
+    this.#listed.get(nodeId)?.timer.cancel()
+    this.#listed.delete(nodeId)
   }
 }
 

@@ -105,10 +105,8 @@ export interface Services {
    * none.
    */
   lostBrokersSettled?(): Promise<void> | undefined
-  /**
-   * Returns recently fenced brokers that seem to be unresponsive. Clients should keep them in their metadata for now.
-   */
-  hungBrokers?(): ReadonlySet<NodeId>
+  /** Returns the recently fenced brokers that a client should keep in its metadata for now. */
+  stillListedBrokers?(namedTopics: number): ReadonlySet<NodeId>
   /** Whether this broker sends its clients to other brokers. */
   readonly isCutOff?: (() => boolean) | undefined
   /** Repeats a lookup at the current leader, if this broker was the leader before. */

@@ -113,20 +113,20 @@ t.test('a broker that is fenced while it is still connected is treated as hung f
     const clock = new SimulatedClock()
     const suspects = new SuspectBrokers(clock, imageWith({ 1: false, 2: false }))
     suspects.connected(2)
-    t.strictSame([...suspects.hung], [])
+    t.strictSame([...suspects.stillListed(0)], [])
     suspects.apply(imageWith({ 1: false, 2: true }))
-    t.strictSame([...suspects.hung], [2])
+    t.strictSame([...suspects.stillListed(0)], [2])
     suspects.apply(imageWith({ 1: false, 2: true, 3: true }))
-    t.strictSame([...suspects.hung], [2], 'not a broker that has just registered')
+    t.strictSame([...suspects.stillListed(0)], [2], 'not a broker that has just registered')
     end(suspects, clock)
-    t.strictSame([...suspects.hung], [])
+    t.strictSame([...suspects.stillListed(0)], [])
   }
 })
 
 t.test('a broker that disconnects or completes a controlled shutdown is not considered hung', async (t) => {
   const dead = new SuspectBrokers(new SimulatedClock(), imageWith({ 1: false, 2: false }))
   dead.apply(imageWith({ 1: false, 2: true }))
-  t.strictSame([...dead.hung], [])
+  t.strictSame([...dead.stillListed(0)], [])
   const stopping = imageWith({ 1: false, 2: false })
   const suspects = new SuspectBrokers(new SimulatedClock(), stopping)
   suspects.connected(2)
@@ -137,5 +137,23 @@ t.test('a broker that disconnects or completes a controlled shutdown is not cons
     ...stopping,
     brokers: new Map([...stopping.brokers, [2, { ...two, isShuttingDown: true, fenced: true }]]),
   })
-  t.strictSame([...suspects.hung], [])
+  t.strictSame([...suspects.stillListed(0)], [])
+})
+
+t.test('a crashed broker is listed briefly, and only to clients that look for leaders', async (t) => {
+  const disconnect = (suspects) => suspects.disconnected(2)
+  const fence = (suspects) => suspects.apply(imageWith({ 1: false, 2: true, 3: false }))
+  for (const events of [
+    [disconnect, fence],
+    [fence, disconnect],
+  ]) {
+    const { clock, suspects } = suspectBrokers()
+    for (const event of events) event(suspects)
+    t.strictSame([[...suspects.stillListed(1)], [...suspects.stillListed(0)]], [[2], []])
+    for (let attempt = 0; attempt < 10; attempt++) {
+      clock.advance(100)
+      disconnect(suspects)
+    }
+    t.strictSame([...suspects.stillListed(1)], [], 'failed attempts to reconnect do not extend the time')
+  }
 })

@@ -8,8 +8,8 @@
  * up to 6 wait for the new topic instead, because kafkajs, which supports no newer version, fails on the error.
  *
  * After a broker is lost, the response waits for new leaders, because clients that receive the dead leader would not
- * refresh their metadata for a long time. Brokers that were fenced for being unresponsive stay in the broker list for a
- * short time, without leading any partition (see `Services.hungBrokers`).
+ * refresh their metadata for a long time. Failed brokers stay in the broker list for a short time, without leading any
+ * partition (see `SuspectBrokers`).
  *
  * A broker that is cut off names no leader for its own partitions, and does not claim that a topic is missing.
  *
@@ -174,8 +174,9 @@ function buildResponse(
     quorum: { image },
     clusterId,
   } = services
+  const stillListed = services.stillListedBrokers?.(request.topics?.length ?? 0)
   return {
-    brokers: liveBrokers(image, context.listener, services.hungBrokers?.()).map(({ brokerId, endpoint, rack }) => ({
+    brokers: liveBrokers(image, context.listener, stillListed).map(({ brokerId, endpoint, rack }) => ({
       nodeId: brokerId,
       host: endpoint.host,
       port: endpoint.port,
