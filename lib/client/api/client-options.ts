@@ -56,7 +56,10 @@ export interface ClientOptions {
   readonly requestTimeoutMs?: number
   /** A connection that has been idle for this long is replaced. Defaults to 180,000; Kafka's default is 540,000. */
   readonly connectionsMaxIdleMs?: number
-  /** Backoff before the first retry. It doubles with each retry, up to `retryBackoffMaxMs`. Defaults to 100. */
+  /**
+   * Backoff before the first retry. It doubles with each retry, up to `retryBackoffMaxMs`. Defaults to 100. A producer
+   * ends it early if an unreachable leader has been replaced.
+   */
   readonly retryBackoffMs?: number
   /** Maximum backoff between retries. Defaults to 1,000. */
   readonly retryBackoffMaxMs?: number
