@@ -21,6 +21,8 @@ const entries: Record<string, readonly (readonly [test: RegExp, failure: Matcher
     [/WithInternalTopicCreateAcl/, onlyIn(/statusDetail='[^']*'/g)],
     [/DescribeGroupConfigs/, /but was: <consumer.session.timeout.ms must be greater/],
     [/ProduceWithTimestampToo/, /but was: <the batch has records with invalid timestamps>/],
+    [/OverlyLargeCreateTopics/, /but was: <Excessively large number of partitions per request: /],
+    [/PutBrokersInBootstrapControllers/, /but was: <The request was sent to a broker/],
     [/NonEmptyUserData/, /but was: <Group grp cannot switch/],
     [/AssignorNameGroupConfig/, /Unexpected error message/],
     [/WhenNoPluginConfigured/, /but was: <This broker does not store/],
@@ -30,13 +32,23 @@ const entries: Record<string, readonly (readonly [test: RegExp, failure: Matcher
   'feature levels': [
     [/^ApiVersionsRequestTest/, lines(58, 59, 60, 62, 69)],
     [/^FeatureCommandTest/, /(metadata|kraft)\.version|^line (835|315|321|375|390|398)\b/],
+    [/FailsOnOlderMetadataVersion/, lines(1471)],
+    [/testUpdateMetadataVersion/, lines(1219)],
+    [/^BootstrapControllers.*DescribeFeatures/, /but was: <FinalizedVersionRange\[min_version_level:30,/],
+    [/DescribeQuorumStatusSuccessful/, /^line 119<.*CurrentVoters: \[\{"id": \d+, "directoryId"/],
     [/NonReconfigurableCluster/, lines(62)],
   ],
   'Kerberos and delegation tokens': [[/ApiVersions/, /<77> but was: <72>|API key 38 |Token\(\d+\): UNSUPPORTED/]],
-  UnregisterController: [[/ApiVersions/, /\(94\): UNSUPPORTED/]],
+  UnregisterController: [
+    [/ApiVersions/, /\(94\): UNSUPPORTED/],
+    [/UnregisterController/, /UnsupportedVersionException/],
+  ],
   'unstable API versions': [[/ApiVersions/, /max version for API key 22|was: < InitProducerId\(22\): 0 to 5/]],
   '`--bootstrap-controller`': [
     [/^ControllerMutationQuota|WithDeletionDisabled/, /^line 91<112<120: EOFException/],
+    [/UpdateFeaturesByControllers/, /does not support UPDATE_FEATURES/],
+    // This variant sends its request to a controller, and ignores the error.
+    [/^KRaftClusterTest.testUnregisterBroker#1/, lines(677)],
     [/OutputUsingController/, lines(268)],
     [/ThroughControllerListener/, /API key/],
     [/^AclCommand.*AndBootstrapController/, /Exiting command/],
@@ -55,6 +67,7 @@ const entries: Record<string, readonly (readonly [test: RegExp, failure: Matcher
   ],
   'log levels for each class': [
     [/Logger|Log4j/, /Invalid broker logger|Logger kafka does not exist|^line (3789|3806|3945):/],
+    [/SetLog4jConfigurations/, /^line 1047<1003:/],
   ],
   'dynamic listener, TLS and SASL configs': [
     [/Config/, /\.ssl\.\S+ can only be set in the config file/],
@@ -68,6 +81,7 @@ const entries: Record<string, readonly (readonly [test: RegExp, failure: Matcher
   ],
   'first leader epoch of a partition': [
     [/^ListOffsetsRequestTest/, /<\((\d+),0\)> but was: <\(\1,\d+\)>/],
+    [/IncreaseLeaderEpochBetweenLeaderRestarts/, lines(178, 183, 184, 191, 203, 206, 209, 210, 226, 229, 232)],
     [/^WriteTxnMarkersRequestTest/, /was: <52>|unexpected txn commit offset/],
   ],
   'subscription by regular expression': [
@@ -113,6 +127,10 @@ const entries: Record<string, readonly (readonly [test: RegExp, failure: Matcher
     [/testAuthentications/, /No successful authentications/],
     [/CorruptLz4/, lines(191, 196)],
     [/./, /the return value of "(Broker|Controller)Server\.\w+\(\)" is null/],
+    // These tests inspect the snapshot files, the threads or the event queue of Kafka's controller.
+    [/testSnapshotCount/, lines(1345, 1349)],
+    [/NonDefaultKControllerDynamicConfiguration/, lines(1500)],
+    [/testTimedOutHeartbeats|testControllerFailover/, /cannot be cast to class QuorumController/],
     // These tests expect the directory ids that they have written to meta.properties.
     [/AutoJoinStandaloneVoter|NewVoterAutoRemovesAndAdds/, lines(210, 248)],
   ],

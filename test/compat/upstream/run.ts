@@ -21,7 +21,7 @@ import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { explanations } from './explanations.ts'
 import { adapter, buildAgent, installTests, listClasses } from './install.ts'
 import { categories, classify, parseResults } from './results.ts'
-import { omittedClasses } from './selection.ts'
+import { omittedClasses, omittedMethod } from './selection.ts'
 
 const { values: options, positionals: patterns } = parseArgs({
   allowPositionals: true,
@@ -48,7 +48,10 @@ const linesOf = async (name: string) =>
 const readResults = async () => parseResults(await linesOf('raw.tsv')).map((result) => classify(result, explanations))
 
 function select(classes: readonly string[]): readonly string[] {
-  if (patterns.length === 0) return classes.filter((name) => !omittedClasses.some((pattern) => pattern.test(name)))
+  if (patterns.length === 0)
+    return classes
+      .filter((name) => !omittedClasses.some((pattern) => pattern.test(name)))
+      .map((name) => `${name}#(?!${omittedMethod}).*`)
   return patterns.flatMap((pattern) => {
     const [className, method = '.*'] = pattern.split('#')
     const matches = classes.filter((name) => new RegExp(`(^|\\.)(${className})$`).test(name))

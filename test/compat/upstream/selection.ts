@@ -16,3 +16,6 @@ export const omittedClasses: readonly RegExp[] = [
   // This tool does not use a broker.
   /ConnectPluginPath/,
 ]
+
+/** This test restarts its nodes with another cluster id, and relies on Kafka's meta.properties to override that id. */
+export const omittedMethod = 'testOldBootstrapMetadataFile'

@@ -26,6 +26,7 @@ public final class Agent implements ClassFileTransformer {
           "UnifiedLog",
           "KRaftMetadataCache",
           "KafkaRaftManager",
+          "KafkaRaftClient",
           "MetadataLoader");
 
   /**

@@ -12,6 +12,8 @@ import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.requests.*;
 import org.apache.kafka.image.*;
 import org.apache.kafka.metadata.*;
+import org.apache.kafka.raft.LeaderAndEpoch;
+import org.apache.kafka.raft.LogOffsetMetadata;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.common.*;
 import org.apache.kafka.storage.internals.log.*;
@@ -78,8 +80,7 @@ final class Internals {
   static Object handle(Object server, String method, Object[] args) throws Exception {
     // Waits for the metadata to spread end at once: Samsa promises that when a change returns.
     if (method.equals("loader")) return only("lastAppliedOffset", Long.MAX_VALUE);
-    if (method.equals("raftManager"))
-      return only("raftLog", only("endOffset", new org.apache.kafka.raft.LogOffsetMetadata(1)));
+    if (method.equals("raftManager")) return (StandIn) (name, arguments) -> raftManager(name);
     Node node = BY_SERVER.computeIfAbsent(server, Internals::nodeOf);
     return switch (method) {
       case "startup" -> start(server, node);
@@ -124,20 +125,31 @@ final class Internals {
                   .collect(
                       java.util.stream.Collectors.toMap(
                           topic -> topic.name(), topic -> topic.topicId())));
-      case "isActive" ->
-          node.anyBroker()
-                  .<DescribeQuorumResponseData>send(
-                      DescribeQuorumRequest.singletonRequest(
-                          new TopicPartition("__cluster_metadata", 0)),
-                      1)
-                  .topics()
-                  .get(0)
-                  .partitions()
-                  .get(0)
-                  .leaderId()
-              == (node == node.job.guest ? node.job.host : node).id;
+      case "isActive" -> quorumLeader(node).isLeader(node.id);
       default -> missing(method);
     };
+  }
+
+  private static Object raftManager(String method) throws Exception {
+    return switch (method) {
+      case "raftLog" -> only("endOffset", new LogOffsetMetadata(1));
+      case "client" -> only("leaderAndEpoch", quorumLeader(Job.current().nodes.get(0)));
+      default -> missing(method);
+    };
+  }
+
+  private static LeaderAndEpoch quorumLeader(Node node) throws Exception {
+    var request =
+        DescribeQuorumRequest.singletonRequest(new TopicPartition("__cluster_metadata", 0));
+    DescribeQuorumResponseData response = node.anyBroker().send(request, 1);
+    var quorum = response.topics().get(0).partitions().get(0);
+    Job job = node.job;
+    // The test does not know that a broker hosts its controller.
+    boolean isHosted = job.guest != null && job.host != null && job.host.id == quorum.leaderId();
+    int leader = isHosted ? job.guest.id : quorum.leaderId();
+    return new LeaderAndEpoch(
+        quorum.errorCode() == 0 ? OptionalInt.of(leader) : OptionalInt.empty(),
+        quorum.leaderEpoch());
   }
 
   private static Object start(Object server, Node node) throws Exception {
@@ -190,7 +202,10 @@ final class Internals {
     MetadataResponseData metadata = node.anyBroker().metadata();
     MetadataDelta delta = new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();
     delta.replay(new FeatureLevelRecord().setName("metadata.version").setFeatureLevel((short) 30));
+    DescribeClusterResponseData registered =
+        node.anyBroker().send(new DescribeClusterRequestData().setIncludeFencedBrokers(true), 2);
     for (Node broker : node.cluster().filter(Node::isBroker).toList()) {
+      if (registered.brokers().find(broker.id) == null) continue;
       var alive = metadata.brokers().find(broker.id);
       var record =
           new RegisterBrokerRecord()

@@ -193,10 +193,11 @@ final class Node {
                 "broker.id",
                 "log.dir",
                 "metadata.log.dir",
-                "advertised.listeners",
                 "server.max.startup.time.ms",
                 "unstable.api.versions.enable",
                 "unstable.feature.versions.enable"));
+    if (configs.getOrDefault("advertised.listeners", "").matches(".*(localhost|://:).*"))
+      configs.remove("advertised.listeners");
     // One test uses the documentation of a key as its name.
     configs.keySet().removeIf(key -> key.contains(" "));
     if (kafka.logDirs().size() > 1) job.notes.add("only one log directory");
