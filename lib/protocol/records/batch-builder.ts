@@ -1,5 +1,6 @@
 /** Builds record batches of magic 2. */
 import { assert } from '../../common/assert.ts'
+import { putInt64 } from '../../common/big-endian.ts'
 import type { LeaderEpoch, Offset, ProducerId, Timestamp } from '../../common/ids.ts'
 import {
   batchHeaderBytes,
@@ -121,7 +122,7 @@ export class BatchBuilder {
     if (options.logAppendTime === true) attributes |= 8
     if (options.transactional === true) attributes |= 16
     if (options.control === true) attributes |= 32
-    batch.writeBigInt64BE(BigInt(options.baseOffset ?? 0), 0)
+    putInt64(batch, 0, options.baseOffset ?? 0)
     batch.writeInt32BE(batch.length - batchOverheadBytes, 8)
     batch.writeInt32BE(options.leaderEpoch ?? -1, 12)
     batch.writeInt8(currentMagic, 16)

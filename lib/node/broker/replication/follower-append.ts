@@ -1,7 +1,8 @@
 /**
  * Validates the batches that a follower receives from its leader: their format, their checksum, and that they continue
  * its log. The bytes may have been corrupted in transit, and the leader may be faulty. The leader has already validated
- * the records themselves (produce/batch-validation.ts).
+ * the records themselves (produce/batch-validation.ts). Messages are tagged for the reason given in
+ * replication/invariants.ts.
  */
 import type { LeaderEpoch } from '../../../common/ids.ts'
 import * as recordBatch from '../../../common/record-batch.ts'
@@ -23,7 +24,7 @@ export function appendFault(
   let nextOffset = fetchOffset
   let epoch = lastEpoch
   for (const batch of batches) {
-    if (batch.length < recordBatch.batchHeaderBytes) return `batch of ${batch.length} bytes is too short`
+    if (batch.length < recordBatch.batchHeaderBytes) return String.raw`batch of ${batch.length} bytes is too short`
     const header = recordBatch.readHeader(batch)
     const fault = batchFault(batch, header)
     if (fault !== undefined) return fault
@@ -31,23 +32,25 @@ export function appendFault(
     // An empty log may start inside a batch, which is sent whole.
     const startsInside = nextOffset === logStartOffset && end > nextOffset
     // Compaction leaves gaps, so a batch may begin above the end of the previous batch.
-    if (base < nextOffset && !startsInside) return `batch begins at ${base}, expected at least ${nextOffset}`
-    if (batchEpoch < epoch || batchEpoch < 0) return `batch of leader epoch ${batchEpoch} follows one of ${epoch}`
-    if (batchEpoch > leaderEpoch) return `batch of leader epoch ${batchEpoch} received in epoch ${leaderEpoch}`
+    if (base < nextOffset && !startsInside) return String.raw`batch begins at ${base}, expected at least ${nextOffset}`
+    if (batchEpoch < epoch || batchEpoch < 0)
+      return String.raw`batch of leader epoch ${batchEpoch} follows one of ${epoch}`
+    if (batchEpoch > leaderEpoch)
+      return String.raw`batch of leader epoch ${batchEpoch} received in epoch ${leaderEpoch}`
     nextOffset = end
     epoch = batchEpoch
   }
-  return nextOffset === endOffset ? undefined : `batches end at ${nextOffset}, expected ${endOffset}`
+  return nextOffset === endOffset ? undefined : String.raw`batches end at ${nextOffset}, expected ${endOffset}`
 }
 
 /** Returns a description of what is wrong with the format or the checksum of a batch, if anything. */
 export function batchFault(batch: Buffer, header: recordBatch.BatchHeader): string | undefined {
   const { sizeBytes: bytes, magic, baseOffset: base, lastOffsetDelta: delta } = header
-  if (bytes !== batch.length) return `batch of ${batch.length} bytes has a length field of ${bytes}`
-  if (magic !== recordBatch.currentMagic) return `unsupported batch magic ${magic}`
+  if (bytes !== batch.length) return String.raw`batch of ${batch.length} bytes has a length field of ${bytes}`
+  if (magic !== recordBatch.currentMagic) return String.raw`unsupported batch magic ${magic}`
   if (base < 0 || delta < 0 || !Number.isSafeInteger(base + delta + 1))
-    return `invalid offsets: base ${base}, last offset delta ${delta}`
-  if (header.crc !== recordBatch.computedCrc(batch)) return `wrong checksum of the batch at ${base}`
+    return String.raw`invalid offsets: base ${base}, last offset delta ${delta}`
+  if (header.crc !== recordBatch.computedCrc(batch)) return String.raw`wrong checksum of the batch at ${base}`
   return undefined
 }
 

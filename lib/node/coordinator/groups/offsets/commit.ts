@@ -43,7 +43,7 @@ export function commitPendingOffsets(op: Operation, request: TxnOffsetCommitRequ
 
 function check(op: Operation, request: OffsetCommitRequest): ErrorName {
   const group = op.groups.get(request.groupId)
-  if (group) return group.checkCommit({ ...request, isTransactional: false })
+  if (group) return group.checkCommit({ isTransactional: false, ...request })
   if (request.generationIdOrMemberEpoch < 0) return 'NONE'
   return request.apiVersion >= firstVersionOfMissingGroups ? 'GROUP_ID_NOT_FOUND' : 'ILLEGAL_GENERATION'
 }
