@@ -10,7 +10,7 @@
  *   npm run bench -- --baseline FOLDER    also measure another build of Samsa, with --baseline-node PATH as its Node.js
  *   npm run bench -- --kafka-set KEY=VALUE   change a config of Kafka, as --set does for Samsa
  *   npm run bench -- --results FILE       save the results of each workload, and skip those that the file already has
- *   npm run bench -- --publish --librdkafka PYTHON --results FILE   run all workloads, and update the manual
+ *   npm run bench -- --publish --librdkafka PYTHON   run the manual's workloads for an hour, and update its tables
  *   npm run bench -- --only services,transactions,flushed-writes,topics   needs a JDK
  *   npm run bench -- --only round-trips,batches,large-batches,read-back,pipelined
  *   npm run bench -- --only json-lz4,json-zstd,json-gzip,many-partitions
@@ -42,7 +42,7 @@ import { startJavaClient, startJavaProgram } from './java-client.ts'
 import { librdkafka, ownClient } from './load-client.ts'
 import { mixed } from './mixed.ts'
 import { besideProducer, besideReplay } from './neighbours.ts'
-import { newClusters, publish } from './publication.ts'
+import { newClusters, publish, warmUpDeadlines } from './publication.ts'
 import { SavedResults, setupHash } from './saved-results.ts'
 import { cpuSeconds, createTopicOn, quantile, settledCpuSeconds } from './target.ts'
 import { type Amount, type Load, repeat } from './throughput.ts'
@@ -50,6 +50,7 @@ import { overTls, prepareTlsListeners, type TlsListeners } from './tls-listeners
 import { compare, newSeries, type Series } from './warm-comparison.ts'
 import { workloads, type WorkloadSettings } from './workloads.ts'
 
+const isPublishing = process.argv.includes('--publish')
 const { values: options } = parseArgs({
   options: {
     nodes: { type: 'string', default: '3' },
@@ -66,13 +67,13 @@ const { values: options } = parseArgs({
     'kafka-set': { type: 'string', multiple: true, default: [] },
     'kafka-libs': { type: 'string' },
     'warm-up-minutes': { type: 'string', default: '90' },
-    'min-warm-up-seconds': { type: 'string', default: '120' },
+    'min-warm-up-seconds': { type: 'string', default: isPublishing ? '30' : '120' },
     'read-megabytes': { type: 'string', default: '600' },
     'stored-gigabytes': { type: 'string', default: '0' },
     'store-before': { type: 'string' },
     rounds: { type: 'string', default: '5' },
     partitions: { type: 'string', default: '6' },
-    seconds: { type: 'string', default: '5' },
+    seconds: { type: 'string', default: isPublishing ? '3' : '5' },
     rate: { type: 'string' },
     'steady-seconds': { type: 'string', default: '10' },
   },
@@ -96,7 +97,7 @@ const allWarmWorkloads: typeof workloads = {
 const coldLoads = ['produce', 'read', 'acks1', 'small', 'lz4', 'steady']
 const coldWorkloads = [...coldLoads, 'memory', 'kill']
 const defaultNames = options.publish
-  ? [...Object.keys(allWarmWorkloads), 'memory', 'kill']
+  ? [...Object.keys(warmUpDeadlines), 'memory', 'kill']
   : Object.keys({ ...workloads, ...applicationWorkloads })
 const wanted = new Set(options.only?.split(',') ?? defaultNames)
 const client = options.librdkafka === undefined ? ownClient : librdkafka(options.librdkafka)
@@ -165,19 +166,15 @@ async function measureSteadyLoad(cluster: Cluster, figures: Figures): Promise<vo
   }
 }
 
-/** Measures the time from killing a partition's leader to the next acknowledged write. */
+/** Measures the time from the signal that kills a partition's leader to the next acknowledged write. */
 async function measureKill(cluster: Cluster, figures: Figures): Promise<void> {
   const [leader] = await createTopicOn(cluster, 'kill', 1)
   const nodeId = 1 + cluster.addresses.indexOf(leader?.address ?? '')
-  await using producer = new Producer({
-    bootstrapServers: cluster.addresses.join(','),
-    retryBackoffMs: 20,
-    retryBackoffMaxMs: 20,
-  })
+  await using producer = new Producer({ bootstrapServers: cluster.addresses.join(',') })
   const write = () => producer.send('kill', { value: 'x' })
   await write()
-  await cluster.kill(nodeId)
   const killed = performance.now()
+  await cluster.kill(nodeId)
   await until('the next write is acknowledged', () =>
     write().then(
       () => true,
@@ -262,7 +259,7 @@ if (baseline !== undefined)
     }),
   )
 if (options.publish && (peer !== 'kafka' || kafkaLibs === undefined || options.only !== undefined))
-  fail('--publish needs Kafka and all workloads.')
+  fail('--publish needs Kafka, and selects its own workloads.')
 if (kafkaLibs === undefined && warmWorkloads.some(([name]) => name in applicationWorkloads)) {
   const problem = `The workloads ${Object.keys(applicationWorkloads).join(', ')} need a JDK and Maven.`
   if (options.only !== undefined) fail(problem)
@@ -331,7 +328,8 @@ async function compareWarmClusters(): Promise<void> {
     // If TLS and plaintext had separate rounds, a change in the machine's speed could make TLS appear faster.
     const group = warmWorkloads.filter(([other]) => [name, `tls-${name}`].includes(other))
     // An early workload may use more than an equal share, because it also warms up code that the later ones need.
-    const warmUpSeconds = secondsLeft * Math.min(1, (2.5 * group.length) / (warmWorkloads.length - index))
+    const share = Math.min(1, (2.5 * group.length) / (warmWorkloads.length - index))
+    const warmUpSeconds = options.publish ? 60 * warmUpDeadlines[name] - process.uptime() : secondsLeft * share
     const created = group.map(([, create]) => create(settings))
     const comparisons = await compare(created, clusters, {
       rounds: Number(options.rounds),
@@ -371,7 +369,7 @@ process.once('SIGINT', () => {
 try {
   if (warmWorkloads.some(([name]) => isPending(name))) await compareWarmClusters()
   if (coldWorkloads.some((name) => wanted.has(name)) && isPending(newClusters)) await compareNewClusters()
-  const order = [...Object.keys(allWarmWorkloads), newClusters]
+  const order = [...Object.keys(warmUpDeadlines), newClusters]
   if (options.publish) publish(Object.fromEntries(order.map((name) => [name, saved.comparisons[name]])))
 } finally {
   printResults()

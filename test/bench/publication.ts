@@ -12,6 +12,23 @@ import { type Comparison, wasWarm } from './warm-comparison.ts'
 /** The name under which the results of new clusters are saved. */
 export const newClusters = 'new-clusters'
 
+/**
+ * The published workloads, each with the minute of the run by which its warm-up must end. A workload that converges
+ * early leaves its time to the next one. The last rounds and the new clusters take the rest of the hour.
+ */
+export const warmUpDeadlines: Readonly<Record<string, number>> = {
+  'round-trips': 7,
+  batches: 14,
+  'tls-batches': 14,
+  'large-batches': 18,
+  'read-back': 24,
+  services: 31,
+  transactions: 38,
+  mixed: 44,
+  'beside-gzip': 51,
+  'beside-zstd': 54,
+}
+
 const systems = [`Samsa ${version}, Node.js ${parseInt(process.versions.node)}`, `Kafka ${kafkaVersion}`]
 
 /** The rows of the README: a title, a workload, one of its results, and a unit unless the result is named after it. */
