@@ -4,6 +4,7 @@ import { messageOf } from '../../lib/common/errors.ts'
 import { type Offset, partitionKey, type TopicPartition } from '../../lib/common/ids.ts'
 import type { Clock, Logger, Timer } from '../../lib/common/deps.ts'
 import { markReached } from '../../lib/common/mark.ts'
+import { Semaphore } from '../../lib/io/concurrency.ts'
 import type { SpaceReserve } from '../disk/disk-reserve.ts'
 import { StallDetector } from '../disk/stall-detector.ts'
 import { markGone } from '../checkpoint/log-checkpoint.ts'
@@ -87,6 +88,7 @@ export class NodeLogStore implements LogStore, LogHost<StoredLog> {
   direct: DirectPolicy | undefined
   readonly pages: PageStore
   readonly stalls: StallDetector
+  readonly searches = new Semaphore(8)
   readonly throttle: DrainThrottle
   readonly throttledTopics: LogStore['throttledTopics']
   readonly #parts: LogStoreParts

@@ -65,6 +65,7 @@ export function hostedLog(stored: readonly Buffer[], format: 3 | 4 = 4) {
       readSync: read,
     },
     throttle: { from: Infinity },
+    searches: { run: (search) => search() },
     stalls: { watch: (promise) => promise },
     scheduleReclaim: () => trace.note('reclaim'),
     sync: () => trace.call('sync', store),
