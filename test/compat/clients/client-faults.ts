@@ -9,21 +9,30 @@ import { ClientProgram, type Command } from './program.ts'
 interface Case {
   readonly fault: 'slow' | 'silence' | 'refuse' | 'error'
   readonly options: ClientFaultOptions
-  /** The error of the send, or else the least time that the successful send takes. */
-  readonly outcome: RegExp | number
+  /** The error of the send, unless it must succeed. */
+  readonly error?: RegExp
+  /** The least time that the send takes. */
+  readonly minMs?: number
   readonly isStored: boolean
 }
 
 const casesOf = (timeoutError: RegExp): readonly Case[] => [
-  { fault: 'slow', options: { delay: '400ms', jitter: '100ms' }, outcome: 290, isStored: true },
-  { fault: 'slow', options: { bandwidth: '50kB' }, outcome: 400, isStored: true },
-  { fault: 'slow', options: { delay: '30s', api: 'Produce' }, outcome: timeoutError, isStored: true },
-  { fault: 'silence', options: {}, outcome: timeoutError, isStored: false },
-  { fault: 'refuse', options: {}, outcome: timeoutError, isStored: false },
+  { fault: 'slow', options: { delay: '400ms', jitter: '100ms' }, minMs: 290, isStored: true },
+  { fault: 'slow', options: { bandwidth: '50kB' }, minMs: 400, isStored: true },
+  { fault: 'slow', options: { delay: '30s', api: 'Produce' }, error: timeoutError, isStored: true },
+  { fault: 'silence', options: {}, error: timeoutError, isStored: false },
+  // If its delivery timeout expires during a Metadata request, franz-go reports the error of that request.
+  {
+    fault: 'refuse',
+    options: {},
+    error: new RegExp(`${timeoutError.source}|connection reset by peer`),
+    minMs: 1900,
+    isStored: false,
+  },
   {
     fault: 'error',
     options: { api: 'Produce', error: 'INVALID_RECORD' },
-    outcome: /INVALID_RECORD|InvalidRecordException/,
+    error: /INVALID_RECORD|InvalidRecordException/,
     isStored: false,
   },
 ]
@@ -40,15 +49,14 @@ export async function* testClientFaults(command: Command, timeoutError: RegExp):
   const record = `k:${randomBytes(22_500).toString('base64')}`
   try {
     await recovery()
-    for (const { fault, options, outcome, isStored } of casesOf(timeoutError)) {
+    for (const { fault, options, error: expected, minMs = 0, isStored } of casesOf(timeoutError)) {
       const [name, before] = [`${fault} ${JSON.stringify(options)}`, await endOffset()]
       await cluster.clientFault(fault, options)
       const startedAt = performance.now()
       const error = await producer.probe(record)
       const tookMs = Math.round(performance.now() - startedAt)
-      if (typeof outcome === 'number')
-        assert.ok(error === undefined && tookMs >= outcome, `${name}: ${error}, ${tookMs} ms`)
-      else assert.match(error ?? 'no error', outcome, `${name}: ${error}`)
+      assert.match(error ?? 'no error', expected ?? /^no error$/, `${name}: ${error}`)
+      assert.ok(tookMs >= minMs, `${name}: ${error}, ${tookMs} ms`)
       assert.equal((await endOffset()) > before, isStored, name)
       await cluster.chaos('heal')
       await recovery()
