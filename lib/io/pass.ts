@@ -30,7 +30,7 @@ export class Task {
     if (!isInPass) scheduleMicrotask()
   }
 
-  /** Runs the task after all other tasks of the pass. It must not throw or schedule another task. */
+  /** Runs the task after all other tasks of the pass. It must not schedule another task. */
   scheduleLast(): void {
     if (this.isScheduled) return
     this.isScheduled = true
@@ -76,20 +76,19 @@ function runInMicrotask(): void {
 
 function runTasks(): void {
   // The loop also visits the tasks that these tasks schedule.
-  for (const task of tasks) {
-    task.isScheduled = false
-    try {
-      task.run()
-    } catch (error) {
-      // The error is unrelated to the connection that was read. It is reported as unhandled, so the node exits.
-      void Promise.reject(error instanceof Error ? error : new Error(String(error)))
-    }
-  }
+  for (const task of tasks) runTask(task)
   // Popping is faster than `tasks.length = 0`, which calls into V8's runtime.
   while (tasks.length > 0) tasks.pop()
-  for (let task = lastTasks.pop(); task !== undefined; task = lastTasks.pop()) {
-    task.isScheduled = false
-    task.run()
-  }
+  for (let task = lastTasks.pop(); task !== undefined; task = lastTasks.pop()) runTask(task)
   isInPass = false
+}
+
+function runTask(task: Task): void {
+  task.isScheduled = false
+  try {
+    task.run()
+  } catch (error) {
+    // The error is unrelated to the connection that was read. It is reported as unhandled, so the node exits.
+    void Promise.reject(error instanceof Error ? error : new Error(String(error)))
+  }
 }

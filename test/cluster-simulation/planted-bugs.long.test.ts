@@ -19,6 +19,7 @@ const seedsPath = 'test/cluster-simulation/detecting-seeds.json'
 const lastSeeds = JSON.parse(readFileSync(seedsPath, 'utf8'))
 const seeds = {}
 
+const { hash } = await simulate(1)
 for (const { name, about } of mutants) {
   const found = await findBug(simulate, name, lastSeed, lastSeeds[name])
   seeds[name] = found?.seed
@@ -29,4 +30,6 @@ for (const { name, about } of mutants) {
   if (found !== undefined && (restores || found.seed > ordinarySeeds))
     t.equal((await simulate(found.seed, { restores })).failure, undefined, `seed ${found.seed} passes without ${name}`)
 }
+// A bug that broke the shared modules would fail all later histories, whose bugs would then count as detected.
+t.equal((await simulate(1)).hash, hash, 'no bug affects later histories')
 if (process.env['UPDATE'] === '1') writeFileSync(seedsPath, `${JSON.stringify(seeds, null, 2)}\n`)
