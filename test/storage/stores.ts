@@ -32,17 +32,23 @@ export function keepingLogger(): Logger & { readonly lines: { level: string; mes
   return logger
 }
 
-/** A temporary directory, removed when the process exits. */
-export function temporaryDirectory(): string {
-  const path = mkdtempSync(join(tmpdir(), 'samsa-storage-'))
-  process.on('exit', () => {
+const temporaryDirectories: string[] = []
+
+function removeTemporaryDirectories(): void {
+  for (const path of temporaryDirectories) {
     try {
       rmSync(path, { recursive: true, force: true })
     } catch (error) {
       // Windows may not delete the files of a store that a test has left open to simulate a kill.
       if (process.platform !== 'win32') throw error
     }
-  })
+  }
+}
+
+/** A temporary directory, removed when the process exits. */
+export function temporaryDirectory(): string {
+  const path = mkdtempSync(join(tmpdir(), 'samsa-storage-'))
+  if (temporaryDirectories.push(path) === 1) process.on('exit', removeTemporaryDirectories)
   return path
 }
 
