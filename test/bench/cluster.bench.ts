@@ -10,7 +10,8 @@
  *   npm run bench -- --baseline FOLDER    also measure another build of Samsa, with --baseline-node PATH as its Node.js
  *   npm run bench -- --kafka-set KEY=VALUE   change a config of Kafka, as --set does for Samsa
  *   npm run bench -- --results FILE       save the results of each workload, and skip those that the file already has
- *   npm run bench -- --publish --librdkafka PYTHON   run the manual's workloads for an hour, and update its tables
+ *   npm run bench -- --publish --librdkafka PYTHON   run the manual's workloads for an hour, and update its tables;
+ *                                         with --results, a further run repeats only those that have not converged
  *   npm run bench -- --only services,transactions,flushed-writes,topics   needs a JDK
  *   npm run bench -- --only round-trips,batches,large-batches,read-back,pipelined
  *   npm run bench -- --only json-lz4,json-zstd,json-gzip,many-partitions
@@ -42,7 +43,7 @@ import { startJavaClient, startJavaProgram } from './java-client.ts'
 import { librdkafka, ownClient } from './load-client.ts'
 import { mixed } from './mixed.ts'
 import { besideProducer, besideReplay } from './neighbours.ts'
-import { newClusters, publish, warmUpDeadlines } from './publication.ts'
+import { isFinal, newClusters, publish, publishedWorkloads, warmUpDeadlines } from './publication.ts'
 import { SavedResults, setupHash } from './saved-results.ts'
 import { cpuSeconds, createTopicOn, quantile, settledCpuSeconds } from './target.ts'
 import { type Amount, type Load, repeat } from './throughput.ts'
@@ -66,7 +67,8 @@ const { values: options } = parseArgs({
     'baseline-node': { type: 'string' },
     'kafka-set': { type: 'string', multiple: true, default: [] },
     'kafka-libs': { type: 'string' },
-    'warm-up-minutes': { type: 'string', default: '90' },
+    // The last rounds and the new clusters take the rest of a publication's hour.
+    'warm-up-minutes': { type: 'string', default: isPublishing ? '54' : '90' },
     'min-warm-up-seconds': { type: 'string', default: isPublishing ? '30' : '120' },
     'read-megabytes': { type: 'string', default: '600' },
     'stored-gigabytes': { type: 'string', default: '0' },
@@ -97,7 +99,7 @@ const allWarmWorkloads: typeof workloads = {
 const coldLoads = ['produce', 'read', 'acks1', 'small', 'lz4', 'steady']
 const coldWorkloads = [...coldLoads, 'memory', 'kill']
 const defaultNames = options.publish
-  ? [...Object.keys(warmUpDeadlines), 'memory', 'kill']
+  ? [...publishedWorkloads, 'memory', 'kill']
   : Object.keys({ ...workloads, ...applicationWorkloads })
 const wanted = new Set(options.only?.split(',') ?? defaultNames)
 const client = options.librdkafka === undefined ? ownClient : librdkafka(options.librdkafka)
@@ -269,7 +271,8 @@ if (kafkaLibs === undefined && warmWorkloads.some(([name]) => name in applicatio
 
 const { only: _only, publish: _publish, 'warm-up-minutes': _minutes, ...setup } = options
 const saved = new SavedResults(options.results, setupHash(Object.entries(setup).sort()))
-const isPending = (name: string): boolean => !(name in saved.comparisons)
+const isPending = (name: string): boolean =>
+  options.publish && name !== newClusters ? !isFinal(saved.comparisons[name]) : !(name in saved.comparisons)
 const running = new Set<{ end(): unknown }>()
 
 async function endAll(): Promise<void> {
@@ -320,23 +323,29 @@ async function compareWarmClusters(): Promise<void> {
   }
   // A new JVM keeps compiling for a while, which would starve the first run on the other cluster.
   await settledCpuSeconds(clusters.flatMap(({ pids }) => pids))
+  const deadlines = warmUpDeadlines(saved.comparisons, Number(options['warm-up-minutes']))
   let secondsLeft = 60 * Number(options['warm-up-minutes'])
+  const measured = new Set<string>()
   for (const [index, [name]] of warmWorkloads.entries()) {
     if (name === (storeBefore ?? warmWorkloads[0][0]))
       for (const cluster of clusters) await storeHistory(cluster, Number(options['stored-gigabytes']))
-    if (!isPending(name)) continue
+    if (!isPending(name) || measured.has(name)) continue
     // If TLS and plaintext had separate rounds, a change in the machine's speed could make TLS appear faster.
     const group = warmWorkloads.filter(([other]) => [name, `tls-${name}`].includes(other))
     // An early workload may use more than an equal share, because it also warms up code that the later ones need.
     const share = Math.min(1, (2.5 * group.length) / (warmWorkloads.length - index))
-    const warmUpSeconds = options.publish ? 60 * warmUpDeadlines[name] - process.uptime() : secondsLeft * share
+    const deadline = Math.max(...group.map(([member]) => deadlines[member] ?? 0))
+    const warmUpSeconds = options.publish ? 60 * deadline - process.uptime() : secondsLeft * share
     const created = group.map(([, create]) => create(settings))
     const comparisons = await compare(created, clusters, {
       rounds: Number(options.rounds),
       warmUpSeconds,
       minWarmUpSeconds: Number(options['min-warm-up-seconds']),
     })
-    for (const [at, [member]] of group.entries()) saved.add(member, comparisons[at])
+    for (const [at, [member]] of group.entries()) {
+      saved.add(member, comparisons[at])
+      measured.add(member)
+    }
     for (const series of comparisons.flatMap((comparison) => comparison.series)) secondsLeft -= series.warmUpSeconds
   }
   await endAll()
@@ -369,7 +378,7 @@ process.once('SIGINT', () => {
 try {
   if (warmWorkloads.some(([name]) => isPending(name))) await compareWarmClusters()
   if (coldWorkloads.some((name) => wanted.has(name)) && isPending(newClusters)) await compareNewClusters()
-  const order = [...Object.keys(warmUpDeadlines), newClusters]
+  const order = [...publishedWorkloads, newClusters]
   if (options.publish) publish(Object.fromEntries(order.map((name) => [name, saved.comparisons[name]])))
 } finally {
   printResults()

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { temporaryDirectory } from '../storage/stores.ts'
-import { replaceSection, sectionsOf } from './publication.ts'
+import { publishedWorkloads, replaceSection, sectionsOf, warmUpDeadlines } from './publication.ts'
 import { SavedResults } from './saved-results.ts'
 import { assertThrows } from '../support/assertions.ts'
 
@@ -29,7 +29,18 @@ t.test('tables have the ratios of the rounds, and name a cluster that has not co
     '',
     'Kafka did not converge in "reading".',
   ])
-  t.strictSame(headlines.split('\n').slice(2), ['| rate of reading large batches | 30 MB/s | 20 MB/s |'])
+  t.strictSame(headlines.split('\n').slice(2), [
+    '| rate of reading large batches | 30 MB/s | 20 MB/s (still warming up) |',
+  ])
+})
+
+t.test('a further run gives all its time to the workloads that are missing or have not converged', async (t) => {
+  const converged = { title: 'converged', series: [series('Samsa', [1], 0), series('Kafka', [1], 0)] }
+  const others = publishedWorkloads.filter((name) => name !== 'mixed').map((name) => [name, converged])
+  const deadlines = warmUpDeadlines({ ...Object.fromEntries(others), 'read-back': reading }, 50)
+  t.strictSame(Object.keys(deadlines), ['read-back', 'mixed'])
+  t.ok(deadlines['read-back'] > 0 && deadlines['read-back'] < 50)
+  t.equal(deadlines['mixed'], 50)
 })
 
 t.test('the pages have a place for every section', async (t) => {

@@ -7,26 +7,38 @@ import { version } from '../../lib/common/version.ts'
 import { kafkaVersion } from './apache-kafka.ts'
 import { format, medianAndRange, ratiosOf, table, valuesOf } from './comparison-table.ts'
 import { median } from './target.ts'
-import { type Comparison, wasWarm } from './warm-comparison.ts'
+import { type Comparison, type Series, wasWarm } from './warm-comparison.ts'
 
 /** The name under which the results of new clusters are saved. */
 export const newClusters = 'new-clusters'
 
+/** The published workloads in their order, each with its share of the time. */
+const timeShares: Readonly<Record<string, number>> = {
+  'round-trips': 6,
+  batches: 7,
+  'tls-batches': 7,
+  'large-batches': 3,
+  'read-back': 4,
+  services: 6.5,
+  transactions: 6.5,
+  mixed: 7,
+  'beside-gzip': 5,
+  'beside-zstd': 2,
+}
+
+export const publishedWorkloads = Object.keys(timeShares)
+
+/** Returns whether a workload needs no further run, because it has measured only warm clusters. */
+export const isFinal = (comparison: Comparison | undefined): boolean => comparison?.series.every(wasWarm) === true
+
 /**
- * The published workloads, each with the minute of the run by which its warm-up must end. A workload that converges
- * early leaves its time to the next one. The last rounds and the new clusters take the rest of the hour.
+ * Divides the time between the workloads that are not final, and returns the minute of the run by which each warm-up
+ * must end. A workload that converges early leaves its time to the next one.
  */
-export const warmUpDeadlines: Readonly<Record<string, number>> = {
-  'round-trips': 7,
-  batches: 14,
-  'tls-batches': 14,
-  'large-batches': 18,
-  'read-back': 24,
-  services: 31,
-  transactions: 38,
-  mixed: 44,
-  'beside-gzip': 51,
-  'beside-zstd': 54,
+export function warmUpDeadlines(saved: Readonly<Record<string, Comparison>>, minutes: number): Record<string, number> {
+  const pending = publishedWorkloads.filter((name) => !isFinal(saved[name]))
+  const shareOf = (count: number): number => pending.slice(0, count).reduce((sum, name) => sum + timeShares[name], 0)
+  return Object.fromEntries(pending.map((name, at) => [name, (minutes * shareOf(at + 1)) / shareOf(pending.length)]))
 }
 
 const systems = [`Samsa ${version}, Node.js ${parseInt(process.versions.node)}`, `Kafka ${kafkaVersion}`]
@@ -46,6 +58,9 @@ const headlines = [
 const sectionOf = (name: string): string =>
   name === newClusters ? name : /^(mixed|beside-)/.test(name) ? 'tenants' : 'workloads'
 
+/** New clusters have no warm-up. */
+const isWarmingUp = (series: Series): boolean => series.warmUp.length > 0 && !wasWarm(series)
+
 function tableOf(comparisons: readonly Comparison[]): string {
   const rows = comparisons.flatMap(({ title, series: [own, kafka] }) =>
     Object.keys(own.warm[0].results).map((what, row) => [
@@ -58,9 +73,11 @@ function tableOf(comparisons: readonly Comparison[]): string {
   const warnings = comparisons.flatMap(({ title, series }) =>
     series
       .slice(0, 2)
-      .flatMap(({ name, warmUp, warm, failedRuns }) => [
-        ...(warmUp.length === 0 || wasWarm({ warmUp, warm }) ? [] : [`${name} did not converge in "${title}".`]),
-        ...(failedRuns === 0 ? [] : [`${name} failed in ${failedRuns} runs of "${title}", which were repeated.`]),
+      .flatMap((one) => [
+        ...(isWarmingUp(one) ? [`${one.name} did not converge in "${title}".`] : []),
+        ...(one.failedRuns === 0
+          ? []
+          : [`${one.name} failed in ${one.failedRuns} runs of "${title}", which were repeated.`]),
       ]),
   )
   const header = ['workload', 'result', ...systems, 'ratio per round']
@@ -71,8 +88,9 @@ function tableOf(comparisons: readonly Comparison[]): string {
 export function sectionsOf(comparisons: Readonly<Record<string, Comparison>>): Record<string, string> {
   const entries = Object.entries(comparisons)
   const rows = headlines.flatMap(([title, name, what, unit = what]) => {
-    const values = comparisons[name]?.series.slice(0, 2).map((series) => median(valuesOf(series, what)))
-    return values === undefined ? [] : [[title, ...values.map((value) => `${format(value)} ${unit}`)]]
+    const cellOf = (series: Series): string =>
+      `${format(median(valuesOf(series, what)))} ${unit}${isWarmingUp(series) ? ' (still warming up)' : ''}`
+    return name in comparisons ? [[title, ...comparisons[name].series.slice(0, 2).map(cellOf)]] : []
   })
   const sections = { headlines: table(['result', ...systems], 1, rows) }
   for (const section of ['workloads', 'tenants', newClusters])
