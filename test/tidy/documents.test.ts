@@ -149,7 +149,7 @@ t.test('the index links to every page, so each is at most two links from README.
 
 t.test('the versions and results in README.md appear side by side in the benchmarks', async (t) => {
   const rows = pageSection('README.md', '## Benchmarks').matchAll(/^\| [^|]+(\|.*)$/gm)
-  const pairs = [...rows].map(([, cells]) => cells.replaceAll(/ [a-z/]+ \|/gi, ' |'))
+  const pairs = [...rows].map(([, cells]) => cells.replaceAll(/ [a-z/]+( \(still warming up\))? \|/gi, ' |'))
   const benchmarks = readFileSync('docs/reference/benchmarks.md', 'utf8')
   t.ok(pairs.length >= 5, 'the table is found')
   t.strictSame(
