@@ -335,8 +335,20 @@ function isKnown(key: number, version: number, error: ErrorName): boolean {
 
 /** The names of all error codes in a response. */
 export function errorsIn(response: unknown): ErrorName[] {
-  if (typeof response !== 'object' || response === null || Buffer.isBuffer(response)) return []
-  return Object.entries(response).flatMap(([name, value]) =>
-    name === 'errorCode' ? [errorName(value as number)] : errorsIn(value),
-  )
+  const errors: ErrorName[] = []
+  collectErrors(response, errors)
+  return errors
+}
+
+/** Appends to one array, because tests poll responses that describe 10,000 partitions. */
+function collectErrors(part: unknown, errors: ErrorName[]): void {
+  if (typeof part !== 'object' || part === null || Buffer.isBuffer(part)) return
+  if (Array.isArray(part)) {
+    for (const element of part) collectErrors(element, errors)
+    return
+  }
+  for (const name in part) {
+    if (name === 'errorCode') errors.push(errorName(part[name] as number))
+    else collectErrors(part[name], errors)
+  }
 }
