@@ -11,7 +11,8 @@ export const never = () => new Promise(() => {})
 
 /**
  * Creates the quorum of node 1, which by default leads epoch 5. `decide` acts as the local and the remote controller,
- * and returns an outcome or a raw payload. `told` has the arguments with which each neighbour was last notified.
+ * and returns an outcome or a raw payload. As the remote one, it receives the encoded request.
+ * `told` has the arguments with which each neighbour was last notified.
  */
 export function quorumOf(status, decide = async () => answered) {
   const [clock, replica, told, sent] = [
@@ -30,7 +31,7 @@ export function quorumOf(status, decide = async () => answered) {
   }
   const request = async (to, _, { header, attachments }) => {
     sent.push({ to, at: clock.monotonic(), attachments, ...decodeRequest(header) })
-    const outcome = await decide()
+    const outcome = await decide(header)
     return { header: outcome.header ?? encodeOutcome(unregister.kind, outcome), attachments: [] }
   }
   const deps = { replica, controller, clock, peers: { request, isConnected: () => false }, turns: new Turns(clock) }

@@ -175,6 +175,28 @@ t.test('a duplicate of a decided request of a process is not decided again', asy
   t.equal(await isDecidedAgain({ number: 1, others: 5000 }), false, 'not even after its outcome was evicted')
 })
 
+t.test('a change that is resent through another broker is decided once, wherever the link has failed', async (t) => {
+  await checkCombinations(t, { lost: ['request', 'response'] }, async ({ lost }) => {
+    const controller = quorumOf()
+    const deliver = async (header) => {
+      const sender = { nodeId: 4, incarnationId: 'a' }
+      return (await controller.quorum.handlers.request(sender, 'controller', { header, attachments: [] })).header
+    }
+    const overBrokenLink = async (header) => {
+      if (lost === 'response') await deliver(header)
+      return never()
+    }
+    const { quorum, clock, replica, timed } = nodeWith({ leader: second }, overBrokenLink)
+    controller.replica.lineage = replica.lineage
+    clock.after(50, () => quorum.detours.sendAll(deliver))
+    deepStrictEqual(await timed(quorum.request(unregister)), { value: {}, at: 50 })
+    deepStrictEqual(
+      controller.sent.map(({ request }) => request),
+      [unregister],
+    )
+  })
+})
+
 const timedOut = { value: 'REQUEST_TIMED_OUT', at: between(100, 200) }
 const immediately = (value) => ({ value, at: 0 })
 
