@@ -8,7 +8,10 @@ parser.add_argument('fs', nargs='+', help='the file system of each machine')
 parser.add_argument('--secure', action='store_true', help='run "samsa up --secure" on one machine')
 parser.add_argument('--cuts', type=int, default=10)
 flags = parser.parse_args()
-SETTINGS = '--set log.flush.before.ack=true --set samsa.disk.reserve.bytes=0'
+# A cut can leave a dead member in the group. Its session restarts when the coordinator returns to its preferred
+# replica after 30 seconds, so the default session of 45 seconds would exceed the time limit of a command.
+SESSION = '--set group.consumer.min.session.timeout.ms=10000 --set group.consumer.session.timeout.ms=10000'
+SETTINGS = f'--set log.flush.before.ack=true --set samsa.disk.reserve.bytes=0 {SESSION}'
 TARGET = '' if flags.secure else f'--bootstrap 127.0.0.1:{PORT}'
 
 
