@@ -120,10 +120,11 @@ function openingError(error: unknown, operation: string): StorageError {
 
 /**
  * The advice for a store that cannot be opened. It does not suggest restoring one node from a backup, because the
- * backup would be missing records that other replicas have.
+ * backup would be missing records that other replicas have. It mentions the disk, because LevelDB treats an unreadable
+ * sector of its write-ahead log as the end of that log, so a read error looks like corruption.
  */
 export const corruptStoreAdvice =
-  'Move the directory away, and start the node with an empty one to replicate the data again. If no other replica exists, see docs/operate/recovery.md.'
+  'Check the disk for read errors. Then move the directory away, and start the node with an empty one to replicate the data again. If no other replica exists, see docs/operate/recovery.md.'
 
 function damagedFiles(operation: string, text: string, cause: unknown): StorageError {
   const advice = `Nothing was changed. ${corruptStoreAdvice}`
