@@ -47,6 +47,8 @@ const warningIntervalMs: Millis = 60_000
 interface Standstill {
   readonly endOffset: Offset
   readonly stalledMs: Millis
+  /** The partition's state in the follower's session. It is recorded from the last check before a report onwards. */
+  readonly sendState?: SendStateKind | undefined
 }
 
 /** The stalled followers of the leaders on one broker. */
@@ -103,25 +105,16 @@ export class StalledReplicas {
         const [previous, endOffset] = [this.#standstills.get(progress), progress.heldEndOffset]
         const stalledMs = previous?.endOffset === endOffset ? previous.stalledMs + checkIntervalMs : 0
         standstills.set(progress, { endOffset, stalledMs })
-        if (stalledMs >= stalledAfterMs) stalled.push(this.#describe(replica, progress, stalledMs))
+        if (stalledMs < stalledAfterMs - checkIntervalMs) continue
+        const sendState = this.#deps.replicator.sendStateOf(replica.topicPartition, progress.id)
+        standstills.set(progress, { endOffset, stalledMs, sendState })
+        // A paused partition is ready for a moment before each attempt, so one such check does not show the cause.
+        const cause = waitingFor(sendState === 'ready' ? (previous?.sendState ?? sendState) : sendState)
+        if (stalledMs >= stalledAfterMs) stalled.push(describe(replica, progress, stalledMs, cause))
       }
     }
     this.#standstills = standstills
     this.#stalled = stalled.sort((a, b) => b.stalledMs - a.stalledMs)
-  }
-
-  #describe(leader: WatchedReplica, { id, heldEndOffset }: FollowerProgress, stalledMs: Millis): StalledReplica {
-    const { role, log } = leader.state
-    return {
-      topic: leader.topicName,
-      partition: leader.topicPartition.partition,
-      replica: id,
-      endOffset: heldEndOffset,
-      leaderEndOffset: log.storedEndOffset,
-      stalledMs,
-      isInSync: role.kind === 'leader' && role.isr.isr.includes(id),
-      waitingFor: waitingFor(this.#deps.replicator.sendStateOf(leader.topicPartition, id)),
-    }
   }
 
   /** Logs one line for each node, because a stalled node may have thousands of replicas. */
@@ -143,6 +136,25 @@ export class StalledReplicas {
         )
       }
     }
+  }
+}
+
+function describe(
+  leader: WatchedReplica,
+  { id, heldEndOffset }: FollowerProgress,
+  stalledMs: Millis,
+  cause: StalledReplica['waitingFor'],
+): StalledReplica {
+  const { role, log } = leader.state
+  return {
+    topic: leader.topicName,
+    partition: leader.topicPartition.partition,
+    replica: id,
+    endOffset: heldEndOffset,
+    leaderEndOffset: log.storedEndOffset,
+    stalledMs,
+    isInSync: role.kind === 'leader' && role.isr.isr.includes(id),
+    waitingFor: cause,
   }
 }
 

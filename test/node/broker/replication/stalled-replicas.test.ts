@@ -9,7 +9,9 @@ function watching(sendState = 'backoff') {
   const clock = new SimulatedClock()
   const levels: string[] = []
   const logger = { warn: () => levels.push('warn'), info: () => levels.push('info') }
-  const stalls = new StalledReplicas({ clock, logger, replicator: { sendStateOf: () => sendState ?? undefined } })
+  const session = { sendState }
+  const replicator = { sendStateOf: () => session.sendState ?? undefined }
+  const stalls = new StalledReplicas({ clock, logger, replicator })
   const broker = { fenced: false }
   /** Watches a partition with one follower. Only node 2 is in sync. */
   const watch = (partition: number, id: number) => {
@@ -21,7 +23,7 @@ function watching(sendState = 'backoff') {
     return { leader, follower }
   }
   const followers = [0, 1].map((partition) => watch(partition, 2).follower)
-  return { clock, levels, stalls, broker, followers, watch }
+  return { clock, levels, stalls, broker, followers, session, watch }
 }
 
 t.test('a follower is stalled after five seconds at one offset, but not while it advances slowly', async (t) => {
@@ -79,6 +81,20 @@ t.test('a stall is blamed on what the partition is waiting for in the session', 
       await clock.pass(8000)
       t.equal(stalls.all[0].waitingFor, cause)
     }
+})
+
+t.test('a check between two pauses keeps the cause, unless the partition stays ready', async (t) => {
+  for (const [pause, cause] of Object.entries({ throttled: 'throttle', backoff: 'leaderDisk' })) {
+    const { clock, stalls, session } = watching(pause)
+    await clock.pass(5500)
+    const causes = []
+    for (const state of ['ready', pause, 'ready', 'ready']) {
+      session.sendState = state
+      await clock.pass(1000)
+      causes.push(stalls.all[0].waitingFor)
+    }
+    t.strictSame(causes, [cause, cause, cause, 'follower'])
+  }
 })
 
 t.test('the longest stall comes first', async (t) => {
