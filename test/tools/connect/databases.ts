@@ -3,7 +3,7 @@
  * folder with the binaries of another version of PostgreSQL, MariaDB or MySQL.
  */
 import { execFileSync } from 'node:child_process'
-import { chown, readFile, writeFile } from 'node:fs/promises'
+import { chown, copyFile, mkdir, readFile, stat, writeFile } from 'node:fs/promises'
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { findFreePorts, freePort } from '../../../lib/tools/local-cluster/port-search.ts'
@@ -18,6 +18,7 @@ export interface DatabaseServer {
   readonly port: number
   /** The URL of the default database, with the superuser's credentials. */
   readonly url: string
+  readonly dataDirectory: string
   /** Opens a connection, by default to the default database. The caller must close it. */
   connect(database?: string): Promise<Database>
   /** Kills the server with SIGKILL and restarts it. */
@@ -94,6 +95,18 @@ export async function startPostgres(primary?: DatabaseServer, keystore?: string)
   })
 }
 
+/** Copies a replication slot to a PostgreSQL replica, as failover managers do so that the slot survives a promotion. */
+export async function copySlot(name: string, primary: DatabaseServer, replica: DatabaseServer): Promise<void> {
+  const source = join(primary.dataDirectory, 'pg_replslot', name)
+  const target = join(replica.dataDirectory, 'pg_replslot', name)
+  const { uid, gid } = await stat(source)
+  await mkdir(target)
+  await copyFile(join(source, 'state'), join(target, 'state'))
+  for (const path of [target, join(target, 'state')]) await chown(path, uid, gid)
+  // The server reads its slots only at startup.
+  await replica.crash()
+}
+
 /** Starts MariaDB, or MySQL if DATABASE_BIN contains it. Returns undefined if neither is installed. */
 export async function startMariadb(keystore?: string): Promise<DatabaseServer | undefined> {
   const mysqld = chosen('mariadbd') === undefined ? chosen('mysqld') : undefined
@@ -158,6 +171,7 @@ async function startServer(
   return {
     port,
     url,
+    dataDirectory: join(folder, 'data'),
     connect,
     async crash() {
       child?.process.kill('SIGKILL')

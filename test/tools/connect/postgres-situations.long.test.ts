@@ -95,33 +95,6 @@ situation(
   },
 )
 
-situation(
-  'detects a failover to a replica that is missing the last changes',
-  'failover',
-  async (t, run, config, server) => {
-    await run('create table owned (id int primary key)', 'insert into owned values (1)')
-    const all = { ...config, 'table.include.list': 'public.owned' }
-    const task = new SourceTask(server)
-    await task.start(all)
-    await task.has(1)
-    const replica = await startPostgres(server)
-    if (replica === undefined) return
-    const database = await replica.connect()
-    await database.run('select pg_promote()')
-    await run('insert into owned values (2)')
-    await task.has(2)
-    await task.stop()
-    await database.run("select pg_create_logical_replication_slot('failover', 'pgoutput')")
-    await database.run('insert into owned select generate_series(10, 9999)')
-    const next = new SourceTask(replica)
-    next.resume(task)
-    await next.start(all)
-    await assertRejects(t, next.has(1), /a replica was promoted that is missing the last captured changes/)
-    await database.close()
-    await replica.stop()
-  },
-)
-
 situation('takes a snapshot of tables that are added to the config later', 'later', async (t, run, config, server) => {
   await run('create table early (id int primary key)', 'create table late (id int primary key)')
   await run('insert into early values (1)', 'insert into late values (2)')

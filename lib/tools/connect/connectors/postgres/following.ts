@@ -33,6 +33,7 @@ export class Follower {
   #events: ChangeEvent[] = []
   #origin: Origin & { readonly lsn: number; readonly txId: number }
   #lsn: number
+  #commit: number
   #changes: number
   #covered: number
   #isOpen = false
@@ -46,6 +47,7 @@ export class Follower {
     this.#start = start
     this.#origin = { snapshot: 'false', ts_ms: 0, txId: start.transaction, lsn: start.lsn }
     this.#lsn = start.lsn
+    this.#commit = start.commit ?? 0
     this.#changes = start.changes
     this.#covered = start.covered ?? 0
   }
@@ -94,7 +96,8 @@ export class Follower {
 
   get #offset(): LogOffset {
     const changes = Math.max(this.#changes, this.#sentChanges)
-    return { ...this.#start, lsn: this.#lsn, transaction: this.#origin.txId, changes, covered: this.#covered }
+    const position = { lsn: this.#lsn, transaction: this.#origin.txId, commit: this.#commit, changes }
+    return { ...this.#start, ...position, covered: this.#covered }
   }
 
   #step(): Step {
@@ -146,6 +149,7 @@ export class Follower {
     switch (message.kind) {
       case 'begin':
         this.#origin = { snapshot: 'false', ts_ms: message.time, txId: message.transactionId, lsn: message.lsn }
+        this.#commit = message.lsn
         this.#changes = 0
         this.#isOpen = true
         return

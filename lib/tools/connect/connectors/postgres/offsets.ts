@@ -22,6 +22,8 @@ export type LogOffset = {
   /** This field and the following ones are missing from offsets written by Debezium or earlier versions of Samsa. */
   readonly server?: string
   readonly timeline?: number
+  /** The LSN of the commit record of `transaction`. It is not below `lsn` while the transaction is partly delivered. */
+  readonly commit?: number
   /** The table selection settings as JSON. Tables that these settings excluded have never been read. */
   readonly choice?: string
   /**
@@ -43,19 +45,22 @@ export function isLogOffset(offset: Offset | undefined): offset is LogOffset {
 
 /** Returns the reason why the server cannot send the changes after an offset, or undefined if it can. */
 export async function findLossReason(
-  { lsn, server: id, timeline = 0 }: LogOffset,
+  { lsn, commit = 0, server: id, timeline = 0 }: LogOffset,
   server: Server,
   slot: Slot | undefined,
   replication: PgClient,
 ): Promise<string | undefined> {
   if (slot === undefined) return 'the slot no longer exists'
-  if (lsn > server.end)
+  // The server must also have a partly delivered transaction. Otherwise it reuses the transaction's id, and the first
+  // changes of another transaction would be skipped as already delivered.
+  const isBeyond = (end: number): boolean => lsn > end || commit >= end
+  if (isBeyond(server.end))
     return "the server's WAL ends before the last captured change, for example because a backup was restored"
   // Offsets from earlier versions have no server id. Skip the remaining checks for them, because those versions allowed
   // a slot to advance past the stored offset.
   if (id === undefined) return undefined
   if (id !== server.id) return 'this is a different server than before'
-  if (timeline !== server.timeline && lsn > (await endOfTimeline(replication, timeline, server.timeline)))
+  if (timeline !== server.timeline && isBeyond(await endOfTimeline(replication, timeline, server.timeline)))
     return 'a replica was promoted that is missing the last captured changes'
   return slot.start > lsn ? 'the slot was recreated' : undefined
 }
