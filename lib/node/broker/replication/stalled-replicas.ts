@@ -48,7 +48,7 @@ interface Standstill {
   readonly endOffset: Offset
   readonly stalledMs: Millis
   /** The partition's state in the follower's session. It is recorded from the last check before a report onwards. */
-  readonly sendState?: SendStateKind | undefined
+  readonly sendState: SendStateKind | undefined
 }
 
 /** The stalled followers of the leaders on one broker. */
@@ -104,13 +104,15 @@ export class StalledReplicas {
         if (replica.state.cluster.brokers.get(progress.id)?.fenced !== false) continue
         const [previous, endOffset] = [this.#standstills.get(progress), progress.heldEndOffset]
         const stalledMs = previous?.endOffset === endOffset ? previous.stalledMs + checkIntervalMs : 0
-        standstills.set(progress, { endOffset, stalledMs })
-        if (stalledMs < stalledAfterMs - checkIntervalMs) continue
-        const sendState = this.#deps.replicator.sendStateOf(replica.topicPartition, progress.id)
+        const sendState =
+          stalledMs >= stalledAfterMs - checkIntervalMs
+            ? this.#deps.replicator.sendStateOf(replica.topicPartition, progress.id)
+            : undefined
         standstills.set(progress, { endOffset, stalledMs, sendState })
+        if (stalledMs < stalledAfterMs) continue
         // A paused partition is ready for a moment before each attempt, so one such check does not show the cause.
         const cause = waitingFor(sendState === 'ready' ? (previous?.sendState ?? sendState) : sendState)
-        if (stalledMs >= stalledAfterMs) stalled.push(describe(replica, progress, stalledMs, cause))
+        stalled.push(describe(replica, progress, stalledMs, cause))
       }
     }
     this.#standstills = standstills
