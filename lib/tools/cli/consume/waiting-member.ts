@@ -73,7 +73,7 @@ export function waitingReason(
     sessionTimeoutMs === undefined
       ? 'by default 45 s after its last heartbeat'
       : `${sessionTimeoutMs / 1000} s after its last heartbeat`
-  const advice = `\n  If a member has died, the group waits until its session expires, ${session}. "samsa group members ${group.groupId}" lists the members.`
+  const advice = `\n  If a member has died, the group waits until its session expires, ${session}. A change of the coordinator restarts the session. "samsa group members ${group.groupId}" lists the members.`
 
   const due = own?.target ?? []
   const holders = others.filter(({ assignment }) => due.some((target) => overlaps(target, assignment)))
