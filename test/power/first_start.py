@@ -8,10 +8,10 @@ parser.add_argument('fs', nargs='+', help='the file system of each machine')
 parser.add_argument('--secure', action='store_true', help='run "samsa up --secure" on one machine')
 parser.add_argument('--cuts', type=int, default=10)
 flags = parser.parse_args()
-# A cut can leave a dead member in the group. Its session restarts when the coordinator returns to its preferred
-# replica after 30 seconds, so the default session of 45 seconds would exceed the time limit of a command.
-SESSION = '--set group.consumer.min.session.timeout.ms=10000 --set group.consumer.session.timeout.ms=10000'
-SETTINGS = f'--set log.flush.before.ack=true --set samsa.disk.reserve.bytes=0 {SESSION}'
+SETTINGS = '--set log.flush.before.ack=true --set samsa.disk.reserve.bytes=0'
+# A cut can leave a dead member in the group. Its session of 45 seconds restarts when the coordinator returns to its
+# preferred replica after 30 seconds, so a read in the group can take about 80 seconds.
+GROUP_READ_SECONDS = 120
 TARGET = '' if flags.secure else f'--bootstrap 127.0.0.1:{PORT}'
 
 
@@ -38,8 +38,8 @@ def write(machine, value, options=''):
     machine.must(f'yes {value} | head -10 | samsa produce t {options} {TARGET}')
 
 
-def read(machine, options=''):
-    return machine.must(f'samsa consume t --exit-at-end {options} {TARGET}').split()
+def read(machine, options='', **limits):
+    return machine.must(f'samsa consume t --exit-at-end {options} {TARGET}', **limits).split()
 
 
 def check(machines, was_written, was_read):
@@ -51,7 +51,7 @@ def check(machines, was_written, was_read):
         raise RuntimeError('a transaction stays open')
     if was_written and read(first).count('old') != 10:
         raise RuntimeError('records are lost')
-    unread = read(first, '--group g')
+    unread = read(first, '--group g', timeout=GROUP_READ_SECONDS)
     if unread.count('new') != 10 or was_read and 'old' in unread:
         raise RuntimeError(f'the group reads {unread}')
 

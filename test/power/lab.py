@@ -197,8 +197,8 @@ class Machine:
         out, err = process.communicate(timeout=timeout)
         return Result(process.returncode, out, ' '.join((out + err).replace(self.home + '/', '').split()))
 
-    def must(self, command):
-        result = self.run(command)
+    def must(self, command, **limits):
+        result = self.run(command, **limits)
         if result.code:
             raise RuntimeError(f'{command}: {result.text}')
         return result.out
