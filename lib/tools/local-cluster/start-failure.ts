@@ -32,10 +32,24 @@ export function hasExited(child: ChildProcess): boolean {
   return child.exitCode !== null || child.signalCode !== null
 }
 
+/** Returns the start of the node's current process, if this process has started it. */
+function startOf(node: NodeRef): Start | undefined {
+  const latest = starts.get(keyOf(node))
+  return latest?.child.pid === node.pid ? latest : undefined
+}
+
+/**
+ * Whether this process has started the node, and has not yet received its exit status. The process table can lose a
+ * node before that.
+ */
+export function isRunningChild(node: NodeRef): boolean {
+  const start = startOf(node)
+  return start !== undefined && !hasExited(start.child)
+}
+
 /** Whether this process has started the node, and the node has exited with an error instead of a signal. */
 export function hasFailed(node: NodeRef): boolean {
-  const child = starts.get(keyOf(node))?.child
-  return child?.pid === node.pid && (child.exitCode ?? 0) !== 0
+  return (startOf(node)?.child.exitCode ?? 0) !== 0
 }
 
 /**
@@ -43,8 +57,7 @@ export function hasFailed(node: NodeRef): boolean {
  * is undefined if the node is a child of this process, and the system has not reported its exit.
  */
 export async function startFailure(node: NodeRef): Promise<Failure | undefined> {
-  const latest = starts.get(keyOf(node))
-  const start = latest?.child.pid === node.pid ? latest : undefined
+  const start = startOf(node)
   if (start === undefined) await waitForExit(node, exitTimeoutMs)
   else if (!(await waitUntil(exitTimeoutMs, () => Promise.resolve(hasExited(start.child))))) return undefined
   const path = logPath(node.dir, node.id)

@@ -9,7 +9,7 @@ import { withDirectoryLock } from '../../local-cluster/directory-lock.ts'
 import { stopNode } from '../../local-cluster/launch.ts'
 import { markStopped } from '../../local-cluster/mark-stopped.ts'
 import { findProcesses } from '../../local-cluster/processes.ts'
-import { hasFailed, startFailure } from '../../local-cluster/start-failure.ts'
+import { hasFailed, isRunningChild, startFailure } from '../../local-cluster/start-failure.ts'
 import { inStopOrder } from '../down/down.ts'
 import { followLogs } from '../logs/logs.ts'
 import { say } from '../shared/output.ts'
@@ -64,7 +64,9 @@ async function watchNodes({ dir }: ClusterState, ids: readonly number[], signal:
     const state = await readState(dir)
     if (state === undefined || state.nodes.every((node) => node.stopped)) return
     const processes = await findProcesses(state)
-    const down = state.nodes.filter(({ id }) => ids.includes(id) && !processes.has(id))
+    const down = state.nodes.filter(
+      (node) => ids.includes(node.id) && !processes.has(node.id) && !isRunningChild({ dir, ...node }),
+    )
     for (const node of down) {
       if (reported.includes(node.id) || signal.aborted) continue
       const failure =

@@ -2,6 +2,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import t from 'tap'
 import { assertMatch } from '../../../support/assertions.ts'
 import { startChild } from '../../../support/children.ts'
@@ -16,8 +17,11 @@ const env = { SAMSA_PROFILES_FILE: join(cwd, 'profiles.json'), SAMSA_BOOTSTRAP: 
 const { run, output } = commandsWith(() => ({ cwd, env }))
 t.teardown(() => run('down --wipe --grace 1').then(() => removeFolder(cwd)))
 
-const open = (line: string) =>
-  startChild(process.execPath, [program, ...line.split(' '), '--timeout=120'], { cwd, env: { ...process.env, ...env } })
+const open = (line: string, more = {}) =>
+  startChild(process.execPath, [program, ...line.split(' '), '--timeout=120'], {
+    cwd,
+    env: { ...process.env, ...env, ...more },
+  })
 const shows = (terminal, text: string) => until(text, () => terminal.stderr().includes(text), 120_000)
 const nodes = async () => JSON.parse((await run('status --json')).stdout).nodes
 const stopped = async () => (await nodes()).flatMap(({ id, state }) => (state === 'stopped' ? id : []))
@@ -58,5 +62,8 @@ t.test('a node that cannot start ends the command', async (t) => {
   await once(server.close(), 'close')
   await writeFile(join(cwd, '.samsa/node-1/samsa-format'), '99\n')
   t.equal(await codeOf(await open('up --foreground --only 1')), 1)
+  const fixture = pathToFileURL('dist-test/tools/cli/up/slow-exit.fixture.js')
+  const slow = await open('up --foreground --only 1', { SAMSA_NODE_OPTIONS: `--import ${fixture.href}` })
+  assertMatch(t, { code: await codeOf(slow), stderr: slow.stderr() }, { code: 1, stderr: /node 1: .*format/ })
   t.equal(await codeOf(await open('up --only 1')), 2)
 })
