@@ -77,6 +77,12 @@ async function write(count: number, batch): Promise<void> {
   }
 }
 
+/**
+ * The socket reads of a Produce whose frames arrive whole, and the calls that each further read adds. The kernel splits
+ * more frames on a busy machine. The leader reads the request and two acknowledgements.
+ */
+const socketReads = { leader: { expected: 3, calls: 18 }, follower: { expected: 1, calls: 10 } }
+
 /** Returns the calls per request on all nodes, and the functions that the leader runs for most requests. */
 async function countCalls(count: number, send: (count: number) => Promise<void>) {
   for (let round = 0; round < 2; round++) {
@@ -85,10 +91,16 @@ async function countCalls(count: number, send: (count: number) => Promise<void>)
   }
   await send(count)
   const calls: (readonly [string, number])[][] = await askAll('calls')
-  const onLeader = calls[addresses.indexOf(leader.address)].filter(([, times]) => times > count / 2)
+  const leaderIndex = addresses.indexOf(leader.address)
+  const onLeader = calls[leaderIndex].filter(([, times]) => times > count / 2)
+  const forSplitFrames = calls.map((ofNode, index) => {
+    const read = index === leaderIndex ? socketReads.leader : socketReads.follower
+    const reads = ofNode.reduce((sum, [name, times]) => sum + (name === 'onStreamRead' ? times : 0), 0) / count
+    return read.calls * Math.max(0, reads - read.expected)
+  })
   return {
     total: Math.round(calls.flat().reduce((sum, [, times]) => sum + times, 0) / count),
-    reads: calls.flat().reduce((sum, [name, times]) => sum + (name === 'onStreamRead' ? times : 0), 0) / count,
+    forSplitFrames: Math.round(forSplitFrames.reduce((sum, more) => sum + more)),
     functions: onLeader.map(([name, times]) => `${name} ${Math.round(times / count)}`),
   }
 }
@@ -108,9 +120,10 @@ t.test('a small replicated Produce runs a limited amount of code, without timers
 t.test('writing and reading batches of 128 KB run a limited amount of code', async (t) => {
   const start = sequence + 50 * large.length
   const written = await countCalls(500, (count) => write(count, large))
-  // A request takes seven socket reads. The kernel may split its frames into more, each of which adds up to ten calls.
-  const limit = 1400 + Math.ceil(10 * Math.max(0, written.reads - 7))
-  t.ok(written.total <= limit, `${written.total} calls for a Produce; the limit is ${limit}`, written)
+  const calls = written.total - written.forSplitFrames
+  // The count includes the runtime's own functions, of which Node.js 20 calls 50 more.
+  const limit = process.version.startsWith('v20.') ? 1440 : 1390
+  t.ok(calls <= limit, `${calls} calls for a Produce whose frames arrive whole; the limit is ${limit}`, written)
 
   const read = await countCalls(100, async (count) => {
     for (let i = 0; i < count; i++) {
