@@ -2,6 +2,7 @@
 import t from 'tap'
 import { batchFlags, setBaseOffset, setPartitionLeaderEpoch } from '../../../lib/common/record-batch.ts'
 import { buildMarker } from '../../../lib/common/transaction-marker.ts'
+import { Turns } from '../../../lib/io/turns.ts'
 import { changedFile, wrapFolder } from '../../../storage/disk/folder.ts'
 import type { NodeLogStore } from '../../../storage/store/log-store.ts'
 import { MemoryDisk } from '../../../storage/memory-disk.ts'
@@ -17,7 +18,10 @@ async function open(disk: MemoryDisk) {
       changedFile(file, { readSync: (target, at) => ((blocked.bytes += target.length), file.readSync(target, at)) }),
     )
   const limits = { directBatchBytes: Infinity }
-  const store = await openTestStore(undefined, { ...disk, openJournal, limits, tailCacheBytes: 0 })
+  // Each step takes 10 µs on this clock, so the slices are the same on every machine.
+  let steps = 0
+  const turns = new Turns({ monotonic: () => steps++ / 100 })
+  const store = await openTestStore(undefined, { ...disk, openJournal, limits, turns, tailCacheBytes: 0 })
   const checkpoint = () => (store.logs as NodeLogStore).checkpoint()
   return { store, log: await store.logs.open(partition(1)), blocked, checkpoint }
 }
@@ -79,7 +83,7 @@ t.test('the checkpoint that deletes many aborted transactions lets the event loo
   turn()
   await checkpoint()
   isDone = true
-  t.ok(count / turns < 1500, `${count} deletions took ${turns} turns`)
+  t.ok(count / turns < 500, `${count} deletions took ${turns} turns`)
   await store.close()
   const restarted = await open(disk)
   t.strictSame([restarted.log.isDamaged, restarted.log.transactions.aborted.length], [false, 1])
