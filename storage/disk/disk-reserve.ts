@@ -105,7 +105,12 @@ export class DiskReserve implements SpaceReserve {
   async #logBytes(): Promise<number> {
     const folder = join(this.#directory, 'index')
     let bytes = 0
-    for (const file of await readdir(folder)) if (file.endsWith('.log')) bytes += (await stat(join(folder, file))).size
+    for (const file of await readdir(folder)) {
+      if (!file.endsWith('.log')) continue
+      // The database is still open, so a compaction may delete the file after it has been listed.
+      const stats = await stat(join(folder, file)).catch(() => undefined)
+      bytes += stats?.size ?? 0
+    }
     return bytes
   }
 

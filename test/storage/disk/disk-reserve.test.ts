@@ -20,13 +20,17 @@ const probe = join('data', 'samsa-reserve.try')
 function fakeDisk(t: Test) {
   const sizes = new Map<string, number>()
   const trace = new CallTrace()
-  const disk = { sizes, trace, capacity: Infinity, quota: Infinity, written: [] as Buffer[] }
+  const disk = { sizes, trace, capacity: Infinity, quota: Infinity, written: [] as Buffer[], afterListing() {} }
   const used = () => [...sizes.values()].reduce((sum, size) => sum + size, 0)
   const below = (path: string) => [...sizes.keys()].filter((name) => name.startsWith(path + sep))
   replaceBuiltins(t, fs.promises, () => ({
     statfs: async () => ({ bavail: (disk.capacity - used()) / 2, bsize: 2 }),
     stat: async (path) => ({ size: sizes.get(path) ?? assert.fail('ENOENT') }),
-    readdir: async (path) => below(path).map((name) => name.slice(path.length + 1)),
+    async readdir(path) {
+      const names = below(path).map((name) => name.slice(path.length + 1))
+      disk.afterListing()
+      return names
+    },
     async mkdir(path) {
       trace.note('mkdir')
       sizes.set(path, 0)
@@ -82,6 +86,15 @@ t.test("a release succeeds if space was held, or if there is room for LevelDB's 
     assert.deepEqual([await reserve.release(), disk.used()], [wasHeld || !isShort, 530])
     assert.equal(await reserve.release(), !isShort)
   })
+})
+
+t.test('a log that LevelDB deletes during a release needs no space', async (t) => {
+  const disk = fakeDisk(t)
+  const deleted = join('data', 'index', '1.log')
+  disk.sizes.set(deleted, 500).set(join('data', 'index', '2.log'), 30)
+  disk.afterListing = () => disk.sizes.delete(deleted)
+  disk.quota = 30 + 30 + (1 << 20)
+  t.equal(await new DiskReserve('data', 160).release(), true)
 })
 
 t.test('a disk without inodes counts as full, and other errors are reported', async (t) => {
