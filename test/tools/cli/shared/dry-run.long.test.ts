@@ -110,7 +110,7 @@ t.test('--dry-run does not create a cluster that does not exist yet', async (t) 
     code: 0,
     stdout: containing(`Would start node 1 on 127.0.0.1:${port}, with its data in `),
   })
-  assertMatch(t, await run('--set retention.ms=7d'), {
+  assertMatch(t, await run('--nodes 1 --set retention.ms=7d'), {
     code: 2,
     stderr: 'samsa: invalid config:\n  --set: unknown config "retention.ms"; did you mean "log.retention.ms"?\n',
   })

@@ -283,10 +283,11 @@ t.test('nodes do not keep the terminal or pipe of "up" open', async (t) => {
     stderr: '--set replaces all earlier settings, so these no longer apply: num.partitions=2.\n',
   })
   await run('down', '--wipe')
-  const stopped = await startChild(process.execPath, [program, 'up', '--port', port, '--dir', join(dir, 'c')])
-  await until('it starts', () => existsSync(state))
+  // Three nodes would also need the two ports after `port`, which other tests may use.
+  const stopped = await startChild(process.execPath, [program, 'up', '--port', '0', '--dir', join(dir, 'c')])
+  await until('it starts', () => existsSync(state) || stopped.ending() !== undefined)
   stopped.process.kill('SIGINT')
-  assertMatch(t, await stopped.ended, { signal: 'SIGINT' })
+  assertMatch(t, await stopped.ended, { signal: 'SIGINT' }, stopped.stderr())
   assertMatch(t, stopped.stderr(), /keep running in the background; "samsa down --dir .+" stops them/)
 })
 
