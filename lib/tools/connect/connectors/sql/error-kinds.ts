@@ -67,12 +67,25 @@ export function isTemporary(error: unknown): boolean {
   return !isDenied && classifyError(error) === 'pause'
 }
 
-/** Returns whether an error means that the connection is lost. */
+/** The codes for a lost connection: PostgreSQL's SQLSTATE codes, the system's error codes, and the code of `mysql2`. */
+const disconnectionCodes = /^(08\w{3}|57P0\d|E[A-Z]+|EAI_AGAIN|PROTOCOL_CONNECTION_LOST)$/
+
+/** The messages of the drivers for a lost connection, which have no code of their own. */
+const disconnectionMessages = [
+  /[Cc]onnection (terminated|lost|ended)|closed state|not queryable|timeout expired/,
+  // PostgreSQL answers a request for TLS with an error if it is shutting down or cannot fork. `pg` hides that error.
+  /error establishing an SSL connection/,
+  // During a TLS handshake, `mysql2` replaces the system's code with the code that an invalid certificate also has.
+  /^(read|write) E[A-Z]+$|socket disconnected before secure TLS/,
+]
+
+/** Returns whether an error means that the connection is lost, or was interrupted before it was established. */
 export function isDisconnected(error: unknown): boolean {
-  const { code, message } = error as { readonly code?: unknown; readonly message?: unknown }
-  return /^(08\w{3}|57P0\d|E[A-Z]+|PROTOCOL_CONNECTION_LOST) |[Cc]onnection (terminated|lost|ended)|closed state|not queryable|timeout expired/.test(
-    `${String(code)} ${String(message)}`,
-  )
+  const { code, message, severity, sqlState } = error as Readonly<Record<string, unknown>>
+  if (disconnectionCodes.test(String(code))) return true
+  // A server's message can quote a record's values, so only its code counts.
+  const isFromServer = severity !== undefined || sqlState !== undefined
+  return !isFromServer && disconnectionMessages.some((pattern) => pattern.test(String(message)))
 }
 
 /** Returns whether MySQL or MariaDB rejected a string because the column's character set cannot represent it. */
