@@ -70,10 +70,10 @@ export function isTemporary(error: unknown): boolean {
 /** The codes for a lost connection: PostgreSQL's SQLSTATE codes, the system's error codes, and the code of `mysql2`. */
 const disconnectionCodes = /^(08\w{3}|57P0\d|E[A-Z]+|EAI_AGAIN|PROTOCOL_CONNECTION_LOST)$/
 
-/** The messages of the drivers for a lost connection, which have no code of their own. */
+/** The messages of the drivers for a lost connection, which have no error code. */
 const disconnectionMessages = [
   /[Cc]onnection (terminated|lost|ended)|closed state|not queryable|timeout expired/,
-  // PostgreSQL answers a request for TLS with an error if it is shutting down or cannot fork. `pg` hides that error.
+  // PostgreSQL responds to a TLS request with an error if it is shutting down or cannot fork. `pg` hides that error.
   /error establishing an SSL connection/,
   // During a TLS handshake, `mysql2` replaces the system's code with the code that an invalid certificate also has.
   /^(read|write) E[A-Z]+$|socket disconnected before secure TLS/,
