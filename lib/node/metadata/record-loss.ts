@@ -1,7 +1,7 @@
 /** Recognizes the elections whose leader may lack acknowledged records. */
 import type { LeaderEpoch, TopicPartition } from '../../common/ids.ts'
 import type { PartitionImage } from './image.ts'
-import type { ConfigRecord, PartitionChangeRecord } from './records.ts'
+import type { ExtensionRecord, PartitionChangeRecord } from './records.ts'
 
 /** Whether a change elects a replica that is not known to be complete. */
 export function isLossyElection({ leader, election }: PartitionChangeRecord): boolean {
@@ -23,20 +23,15 @@ export interface LossMark extends TopicPartition {
   readonly lossEpoch: LeaderEpoch
 }
 
-const markPrefix = 'samsa.loss.epoch '
+export const lossMarkExtension = 'samsa.loss.epoch'
 
-/**
- * Encodes a mark for a snapshot. Earlier releases reject unknown records and fields, so the mark is the deletion of a
- * topic config that cannot exist, which changes nothing for them.
- */
-export function lossMarkRecord(topic: string, { topicId, partition, lossEpoch }: LossMark): ConfigRecord {
-  const name = `${markPrefix}${topicId} ${partition} ${lossEpoch}`
-  return { type: 'config', resourceType: 'topic', resourceName: topic, name, value: undefined }
+/** Encodes a mark for a snapshot. */
+export function lossMarkRecord({ topicId, partition, lossEpoch }: LossMark): ExtensionRecord {
+  return { type: 'extension', name: lossMarkExtension, value: `${topicId} ${partition} ${lossEpoch}` }
 }
 
-/** Decodes the result of `lossMarkRecord`. Returns undefined for any other record. */
-export function lossMarkOf({ resourceType, name }: ConfigRecord): LossMark | undefined {
-  if (resourceType !== 'topic' || !name.startsWith(markPrefix)) return undefined
-  const [topicId = '', partition, lossEpoch] = name.slice(markPrefix.length).split(' ')
+/** Decodes the result of `lossMarkRecord`. */
+export function lossMarkOf({ value }: ExtensionRecord): LossMark {
+  const [topicId = '', partition, lossEpoch] = value.split(' ')
   return { topicId, partition: Number(partition), lossEpoch: Number(lossEpoch) }
 }

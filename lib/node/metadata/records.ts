@@ -257,8 +257,18 @@ const recordTypes = {
 /** A record of the metadata log. */
 export const metadataRecord = oneOf('type', recordTypes)
 
+/** A record as it is stored. */
+export type StoredRecord = ValueOf<typeof metadataRecord>
+
+/** A record that is skipped by the releases that do not know its name (extensions.ts). The name has no spaces. */
+export interface ExtensionRecord {
+  readonly type: 'extension'
+  readonly name: `samsa.${string}`
+  readonly value: string
+}
+
 /** Any record of the metadata log. */
-export type MetadataRecord = ValueOf<typeof metadataRecord>
+export type MetadataRecord = StoredRecord | ExtensionRecord
 
 /** The records of one type. */
 export type RecordOf<T extends MetadataRecord['type']> = Extract<MetadataRecord, { readonly type: T }>

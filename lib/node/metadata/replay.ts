@@ -16,12 +16,18 @@ import {
   type VotersImage,
 } from './image.ts'
 import { MapDraft } from './layered-map.ts'
-import type { ConfigRecord, MetadataRecord, PartitionChangeRecord, PartitionRecord } from './records.ts'
+import type {
+  ConfigRecord,
+  ExtensionRecord,
+  MetadataRecord,
+  PartitionChangeRecord,
+  PartitionRecord,
+} from './records.ts'
 import { SecurityDraft } from './security-image.ts'
 import { SuccessorsDraft } from './successors.ts'
 import { complete, forEachStep, type Steps } from '../../common/steps.ts'
-import { isLossyElection, type LossMark, lossMarkOf } from './record-loss.ts'
-import { addRetry, retryOf } from './retried-calls.ts'
+import { isLossyElection, type LossMark, lossMarkExtension, lossMarkOf } from './record-loss.ts'
+import { addRetry, retryExtension, retryOf } from './retried-calls.ts'
 
 /** The new image, and what has changed in it. */
 export interface ReplayResult {
@@ -147,12 +153,10 @@ class Draft {
         return this.#addPartition(record)
       case 'partitionChange':
         return this.#changePartition(record)
-      case 'config': {
-        const retry = retryOf(record)
-        if (retry !== undefined) return addRetry((this.#retriedCalls ??= new Map(this.#base.retriedCalls)), retry)
-        const mark = lossMarkOf(record)
-        return mark === undefined ? this.#setConfig(record) : this.#markLoss(mark)
-      }
+      case 'config':
+        return this.#setConfig(record)
+      case 'extension':
+        return this.#applyExtension(record)
       case 'producerIds':
         assert(
           record.nextProducerId >= this.#nextProducerId,
@@ -275,6 +279,13 @@ class Draft {
     )
     partitions.push(partition)
     this.#successors.add(partition.replicas)
+  }
+
+  /** Skips the extensions of later releases. */
+  #applyExtension(record: ExtensionRecord): void {
+    if (record.name === lossMarkExtension) this.#markLoss(lossMarkOf(record))
+    else if (record.name === retryExtension)
+      addRetry((this.#retriedCalls ??= new Map(this.#base.retriedCalls)), retryOf(record))
   }
 
   #markLoss({ topicId, partition, lossEpoch }: LossMark): void {

@@ -1,30 +1,24 @@
 /** The admin calls whose retry the controller has decided. Their earlier attempts may still be on their way. */
 import type { AdminCall } from '../../common/admin-call.ts'
 import type { Uuid } from '../../common/ids.ts'
-import type { ConfigRecord } from './records.ts'
+import type { ExtensionRecord } from './records.ts'
 
 /** The last decided attempt of each call, oldest first. */
 export type RetriedCalls = ReadonlyMap<Uuid, number>
 
 /** Only a fault causes a retry, and a first attempt leaves no entry. */
 const maxCalls = 10_000
-const prefix = 'samsa.retried.call '
 
-/** Encodes a retry. Like `lossMarkRecord`, the record deletes a config that cannot exist. */
-export function retryRecord({ id, attempt }: AdminCall): ConfigRecord {
-  return {
-    type: 'config',
-    resourceType: 'topic',
-    resourceName: '',
-    name: `${prefix}${id} ${attempt}`,
-    value: undefined,
-  }
+export const retryExtension = 'samsa.retried.call'
+
+/** Encodes a retry. */
+export function retryRecord({ id, attempt }: AdminCall): ExtensionRecord {
+  return { type: 'extension', name: retryExtension, value: `${id} ${attempt}` }
 }
 
-/** Decodes the result of `retryRecord`. Returns undefined for any other record. */
-export function retryOf({ resourceType, resourceName, name }: ConfigRecord): AdminCall | undefined {
-  if (resourceType !== 'topic' || resourceName !== '' || !name.startsWith(prefix)) return undefined
-  const [id = '', attempt] = name.slice(prefix.length).split(' ')
+/** Decodes the result of `retryRecord`. */
+export function retryOf({ value }: ExtensionRecord): AdminCall {
+  const [id = '', attempt] = value.split(' ')
   return { id, attempt: Number(attempt) }
 }
 

@@ -21,7 +21,7 @@ export function* snapshotRecords(image: MetadataImage): Generator<MetadataRecord
     yield { type: 'topic', topicId, name }
     for (const { lossEpoch, ...state } of partitions) {
       yield { type: 'partition', topicId, ...state }
-      if (lossEpoch !== undefined) yield lossMarkRecord(name, { topicId, partition: state.partition, lossEpoch })
+      if (lossEpoch !== undefined) yield lossMarkRecord({ topicId, partition: state.partition, lossEpoch })
     }
   }
   for (const [key, values] of image.configs) {

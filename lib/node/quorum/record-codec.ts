@@ -1,11 +1,12 @@
 /**
  * Encodes and decodes entries of the metadata log. Each entry is an atomic group of records, and a snapshot uses the
  * same encoding. Unknown records and fields from later releases are errors, because skipping them would make this
- * node's image differ from the images of other nodes.
+ * node's image differ from the images of other nodes. Only extensions may be skipped (metadata/extensions.ts).
  */
 import type { NodeId, Timestamp } from '../../common/ids.ts'
 import { list, message, optional, uint32, uint64 } from '../../common/message.ts'
 import { entryVersionOf } from '../metadata/entry-version.ts'
+import { extensionIn, storedForm } from '../metadata/extensions.ts'
 import { metadataRecord, type MetadataRecord, type MetadataVoter } from '../metadata/records.ts'
 import { MalformedMessageError, messageCodec } from '../rpc/message-codec.ts'
 import { beginsWithVoters, metadataEntryVersion } from '../rpc/metadata-entry.ts'
@@ -50,11 +51,16 @@ export function encodeRecords(records: Iterable<MetadataRecord>, timestamp?: Tim
  */
 export function* encodeInSteps(records: readonly MetadataRecord[], timestampMs?: Timestamp): Steps<Uint8Array> {
   const written = entryVersionOf(records)
-  if (records.length <= recordsPerSlice) return entryCodec.encode({ version: written, records, timestampMs })
+  if (records.length <= recordsPerSlice)
+    return entryCodec.encode({ version: written, records: records.map(storedForm), timestampMs })
   const slices: Uint8Array[] = []
   for (let from = 0; from < records.length; from += recordsPerSlice) {
     slices.push(
-      entryCodec.encode({ version: written, records: records.slice(from, from + recordsPerSlice), timestampMs }),
+      entryCodec.encode({
+        version: written,
+        records: records.slice(from, from + recordsPerSlice).map(storedForm),
+        timestampMs,
+      }),
     )
     yield
   }
@@ -86,7 +92,10 @@ export function decodeEntry(bytes: Uint8Array): DecodedEntry {
       )
     }
     const { records, timestampMs } = entryCodec.decode(bytes)
-    return { timestamp: timestampMs ?? -1, records: records.map(withSharedLists) }
+    return {
+      timestamp: timestampMs ?? -1,
+      records: records.map((record) => extensionIn(record) ?? withSharedLists(record)),
+    }
   } catch (error) {
     if (!(error instanceof MalformedMessageError)) throw error
     const problem = error.isUnknown

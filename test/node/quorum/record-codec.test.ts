@@ -3,7 +3,7 @@ import t from 'tap'
 import { emptyImage } from '../../../lib/node/metadata/image.ts'
 import type { ElectionKind, MetadataRecord, PartitionChangeReason } from '../../../lib/node/metadata/records.ts'
 import { replay } from '../../../lib/node/metadata/replay.ts'
-import { decodeRecords, encodeRecords, UnknownFormatError } from '../../../lib/node/quorum/record-codec.ts'
+import { decodeRecords, encodeRecords, entryCodec, UnknownFormatError } from '../../../lib/node/quorum/record-codec.ts'
 import { metadataEntryVersion } from '../../../lib/node/rpc/metadata-entry.ts'
 import { assertThrows } from '../../support/assertions.ts'
 import { noChange } from '../controller/cluster.ts'
@@ -172,4 +172,33 @@ t.test('unknown formats from later releases are rejected', (t) => {
   ]
   for (const [what, bytes] of refused) assertThrows(t, () => decodeRecords(bytes), UnknownFormatError, what)
   t.end()
+})
+
+t.test('an extension is stored as a record that every release ignores, and an unknown one is skipped', async (t) => {
+  const extension = { type: 'extension', name: 'samsa.from.the.future', value: 'any text, größe ✓' }
+  const deletion = (resourceName, name) => ({
+    type: 'config',
+    resourceType: 'topic',
+    resourceName,
+    name,
+    value: undefined,
+  })
+  const bytes = encodeRecords([extension])
+  t.strictSame(decodeRecords(bytes), [extension])
+  t.strictSame(entryCodec.decode(bytes), {
+    version: 2,
+    records: [deletion('', 'samsa.from.the.future any text, größe ✓')],
+    timestampMs: undefined,
+  })
+  t.strictSame(replay(emptyImage, [{ epoch: 1, records: [extension] }]).image, {
+    ...emptyImage,
+    endOffset: 1,
+    epoch: 1,
+  })
+  const ofRelease080 = [deletion('', 'samsa.retried.call id 2'), deletion('orders', 'samsa.loss.epoch id 0 7')]
+  t.strictSame(decodeRecords(encodeRecords([...ofRelease080, deletion('orders', 'samsa.deletion.protection')])), [
+    { type: 'extension', name: 'samsa.retried.call', value: 'id 2' },
+    { type: 'extension', name: 'samsa.loss.epoch', value: 'id 0 7' },
+    deletion('orders', 'samsa.deletion.protection'),
+  ])
 })
