@@ -20,6 +20,7 @@ export const faultOptionFlags = {
   in: '--in',
   out: '--out',
   oneWay: '--one-way',
+  reject: '--reject',
   by: '<time>',
 } as const
 
@@ -32,6 +33,8 @@ export interface FaultParameters {
   /** Fraction of frames, 0 to 1. */
   readonly loss?: number
   readonly skewMs?: Millis
+  /** A link closes and refuses connections, instead of dropping messages. */
+  readonly rejects?: boolean
   /** The other end of a link, as an index into the other nodes. */
   readonly peerPlace?: number
   /** All nodes are killed before the disk is lost, and a node that has all the data restarts last. */
@@ -259,15 +262,17 @@ const rows = {
   },
   link: {
     scope: 'link',
-    fault: cutOrSlow,
+    fault: (parameters) => (parameters.rejects === true ? { kind: 'reject' } : cutOrSlow(parameters)),
     places: everywhere,
     summary: 'cut, delay or degrade the link between two nodes',
     repair: 'heal',
-    help: { section: 'Network', examples: ['2 3', '2 3 --loss 30%', 'controller 2 --one-way'], note },
+    help: { section: 'Network', examples: ['2 3', '2 3 --loss 30%', '2 3 --reject', 'controller 2 --one-way'], note },
     options: {
       delay: 'delay each message, in each direction, instead of cutting the link: 200ms, 1s',
       loss: 'drop this percentage of the messages, instead of cutting the link: 30%',
-      oneWay: 'affect only the messages from the first node to the second',
+      reject: 'close and refuse connections, as a firewall does, instead of dropping the messages',
+      oneWay:
+        'affect only the messages from the first node to the second, or with --reject, the connections that it opens',
     },
     holdMs: [4000, 7000],
     draw: (random, nodes) => ({

@@ -7,6 +7,7 @@ import { duration } from './quantities.ts'
 
 const faultNames: Readonly<Record<Fault['kind'], string>> = {
   cut: 'isolated',
+  reject: 'rejecting links',
   slow: 'slow network',
   client: 'client fault',
   diskFull: 'disk full',
@@ -20,7 +21,9 @@ export function faultText(faults: readonly Fault[]): string {
   return [
     ...new Set(
       faults.map((fault) =>
-        'peers' in fault && fault.peers !== 'all' ? `${fault.kind} link` : faultNames[fault.kind],
+        'peers' in fault && fault.peers !== 'all'
+          ? `${fault.kind === 'reject' ? 'rejecting' : fault.kind} link`
+          : faultNames[fault.kind],
       ),
     ),
   ].join(', ')
@@ -37,6 +40,8 @@ export function describeFault(fault: Fault): string {
         out: `cannot send to ${peers}`,
       }[fault.direction]
     }
+    case 'reject':
+      return rejection(fault.direction, fault.peers === 'all' ? 'all nodes' : nodeNames(fault.peers))
     case 'slow': {
       const links = { both: 'slow links', in: 'slow incoming links', out: 'slow outgoing links' }[fault.direction]
       return `${links}${fault.peers === 'all' ? '' : ` with ${nodeNames(fault.peers)}`} (${slowness(fault)})`
@@ -58,6 +63,7 @@ export function describeFault(fault: Fault): string {
 
 /** Describes a node whose links have a fault, as the words after "Node 1". */
 export function linkOutcome(fault: LinkFault, direction: FaultDirection): string {
+  if (fault.kind === 'reject') return rejection(direction, 'other nodes')
   if (fault.kind === 'cut')
     return {
       both: 'is isolated',
@@ -84,6 +90,10 @@ export function ownOutcome(fault: OwnFault): string {
     default:
       return unreachable(fault)
   }
+}
+
+function rejection(direction: FaultDirection, peers: string): string {
+  return `rejects connections ${{ both: 'to and from', in: 'from', out: 'to' }[direction]} ${peers}`
 }
 
 function slowness({ delayMs, lossRate }: { readonly delayMs: number; readonly lossRate: number }): string {

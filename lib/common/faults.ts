@@ -13,6 +13,8 @@ export type FaultPeers = readonly NodeId[] | 'all'
 export type Fault =
   /** Drops all frames. */
   | { readonly kind: 'cut'; readonly peers: FaultPeers; readonly direction: FaultDirection }
+  /** Closes and refuses connections, as a firewall does. `out` means those that this node opens. */
+  | { readonly kind: 'reject'; readonly peers: FaultPeers; readonly direction: FaultDirection }
   /** Delays frames without reordering them, and drops a fraction of them (0 to 1). */
   | {
       readonly kind: 'slow'
@@ -35,6 +37,7 @@ export type Fault =
 /** A fault of links, without the peers and the direction. */
 export type LinkFault =
   | { readonly kind: 'cut' }
+  | { readonly kind: 'reject' }
   | { readonly kind: 'slow'; readonly delayMs: Millis; readonly lossRate: number }
 
 /** A node-local fault. */
@@ -55,6 +58,7 @@ export const maxFaultPeers = 1000
 export function faultProblem(fault: Fault): string | undefined {
   switch (fault.kind) {
     case 'cut':
+    case 'reject':
       return peersProblem(fault.peers)
     case 'slow':
       if (!(fault.lossRate >= 0 && fault.lossRate <= 1)) return 'the loss must be between 0 and 1'

@@ -33,6 +33,7 @@ export function faultFields(fault: Exclude<Fault, ClientFault>): FaultFields {
   const { kind } = fault
   switch (kind) {
     case 'cut':
+    case 'reject':
       return { ...unused, kind, peers: peersField(fault.peers), direction: fault.direction }
     case 'slow':
       return {
@@ -65,6 +66,7 @@ function ofKind({ kind, peers, direction, delayMs, lossRate, skewMs }: FaultFiel
   if (!isDirection(direction)) return `unknown direction "${direction.slice(0, 40)}"`
   switch (kind) {
     case 'cut':
+    case 'reject':
       return { kind, peers: peers ?? 'all', direction }
     case 'slow':
       return { kind, peers: peers ?? 'all', direction, delayMs, lossRate }

@@ -36,6 +36,12 @@ t.test('a test cluster injects each fault with its direction', async (t) => {
     t.equal((await injected(kind, kind === 'link' ? '1,2' : '1', faultTable[kind].needs)).length, 1, kind)
   t.strictSame(await injected('link', '2,3', { oneWay: true }), [{ id: 2, kind: 'cut', peers: [3], direction: 'out' }])
   t.strictSame(await injected('isolate', '2', { in: true }), [{ id: 2, kind: 'cut', peers: 'all', direction: 'in' }])
+  t.strictSame(await injected('link', '2,3', { reject: true }), [
+    { id: 2, kind: 'reject', peers: [3], direction: 'both' },
+  ])
+  await assertRejects(t, injected('link', '2,3', { reject: true, loss: '5%' }), {
+    message: /cannot be combined with "loss"/,
+  })
   await assertRejects(t, injected('link', '2'), { message: /a link has two different nodes/ })
   await assertRejects(t, injected('cpu-slow', '2'), { message: /needs nodes with their own processes/ })
 })

@@ -19,6 +19,10 @@ export interface PeerFaults {
   readonly hasLinkFaults: boolean
   outgoing(to: NodeId | undefined): FaultDecision
   incoming(from: NodeId | undefined): FaultDecision
+  /** Whether the connections that this node opens to a peer (`out`), or accepts from it (`in`), are rejected. */
+  rejects?(peer: NodeId, direction: 'in' | 'out'): boolean
+  /** Called when `rejects` may have become true for an open connection. The peers set this function. */
+  onRejection?: (() => void) | undefined
 }
 
 /** Dependencies of peer connections, other than sockets. */

@@ -54,7 +54,7 @@ export const helloCodec = messageCodec(hello)
 /** Sent instead of a hello, before the connection is closed. */
 export const rejectionCodec = messageCodec(
   message({
-    kind: [1, optional(codeOf({ cluster: 1, version: 2, node: 3, self: 4, full: 5, duplicate: 6 }))],
+    kind: [1, optional(codeOf({ cluster: 1, version: 2, node: 3, self: 4, full: 5, duplicate: 6, injected: 7 }))],
     reason: [2, text],
   }),
 )
@@ -81,7 +81,7 @@ export interface Hello {
  * Why a handshake failed. `self`: the node connected to itself. `duplicate`: another running process has the id of the
  * connecting node.
  */
-export type RejectionKind = 'other' | 'cluster' | 'version' | 'node' | 'self' | 'full' | 'duplicate'
+export type RejectionKind = 'other' | 'cluster' | 'version' | 'node' | 'self' | 'full' | 'duplicate' | 'injected'
 
 /** A failed handshake, with a reason for the logs of both sides. */
 export interface Rejected {

@@ -12,7 +12,7 @@ import { DuplicateCheck } from './duplicate-check.ts'
 import { FailureLog } from './failure-log.ts'
 import type { Rejected } from './handshake.ts'
 import { sendIntroduction, askIntroduction, type Introduction, watchFirstFrame } from './introduction.ts'
-import { type ConnectionOwner, type Ending, PeerConnection } from './peer-connection.ts'
+import { type ConnectionOwner, type Ending, PeerConnection, type Side } from './peer-connection.ts'
 import { type LinkOwner, PeerLink } from './peer-link.ts'
 import { defaultPeerLimits, type LocalPeer, type PeerLimits, type PeerDeps } from './deps.ts'
 import { type PeerTransport, plainTransport } from './transport.ts'
@@ -64,6 +64,10 @@ const maxConnectionsPerChannel = 4
  */
 const maxCallingClusters = 4
 
+/** An injected rejection, which the node that has dialled treats like a firewall's refusal. */
+const injected: Rejected = { kind: 'injected', reason: 'an injected fault rejects the connection' }
+const refusal: Ending = { reason: injected.reason, rejected: undefined, cause: 'portClosed' }
+
 /** Creates the peers of a node. */
 export function createPeers(limits: Partial<PeerLimits>, deps: PeerDeps): PeerNode {
   return new PeerConnections({ ...defaultPeerLimits, ...limits }, deps)
@@ -103,6 +107,7 @@ class PeerConnections implements PeerNode, LinkOwner {
     this.#server = createServer({ noDelay: true }, (socket) =>
       this.#transport.accept(socket, (ready) => this.#accept(ready)),
     )
+    if (deps.faults !== undefined) deps.faults.onRejection = () => this.#closeRejected()
   }
 
   listen(host: string, port: number): Promise<number> {
@@ -198,10 +203,9 @@ class PeerConnections implements PeerNode, LinkOwner {
     const owner = this.#owner
     assert(owner !== undefined, 'a node must have an identity before it opens connections')
     const parsed = parseAddress(address)
-    if (parsed === undefined) {
-      const timer = this.deps.clock.after(0, () =>
-        link.dialled(channel, { reason: `invalid address "${address}"`, rejected: undefined }),
-      )
+    if (parsed === undefined || this.deps.faults?.rejects?.(link.nodeId, 'out') === true) {
+      const ending = parsed === undefined ? { reason: `invalid address "${address}"`, rejected: undefined } : refusal
+      const timer = this.deps.clock.after(0, () => link.dialled(channel, ending))
       return { abandon: () => timer.cancel() }
     }
     const attempt = this.#connector.connect(parsed, { onTimeout: (reason) => connection.close(reason) })
@@ -303,6 +307,7 @@ class PeerConnections implements PeerNode, LinkOwner {
   }
 
   #rejection({ nodeId, incarnationId }: PeerIdentity, { side }: PeerConnection): Rejected | undefined {
+    if (this.#isRejected(nodeId, side)) return injected
     const existing = this.#links.get(nodeId)?.connections ?? []
     const ofOtherProcess = existing.filter(({ peer }) => peer?.incarnationId !== incarnationId)
     const duplicate = this.#duplicates.rejection(incarnationId, ofOtherProcess)
@@ -312,6 +317,16 @@ class PeerConnections implements PeerNode, LinkOwner {
     if (duplicate !== undefined || existing.length > 0 || this.#connected.size < this.limits.maxConnections)
       return duplicate
     return { kind: 'full', reason: `node ${this.#owner?.local.nodeId} has too many connections` }
+  }
+
+  #isRejected(nodeId: NodeId, side: Side): boolean {
+    return this.deps.faults?.rejects?.(nodeId, side.kind === 'dialled' ? 'out' : 'in') === true
+  }
+
+  #closeRejected(): void {
+    for (const connection of [...this.#connected])
+      if (connection.peer !== undefined && this.#isRejected(connection.peer.nodeId, connection.side))
+        connection.close(injected.reason)
   }
 
   #ready(connection: PeerConnection): void {
@@ -344,7 +359,7 @@ class PeerConnections implements PeerNode, LinkOwner {
     const waiter = this.#handshaking.get(connection)
     if (waiter !== undefined) {
       this.#handshaking.delete(connection)
-      waiter.done(ending)
+      waiter.done(ending.rejected?.kind === 'injected' ? refusal : ending)
       return
     }
     if (!this.#connected.delete(connection) || connection.peer === undefined) return

@@ -1,7 +1,7 @@
 /**
  * The faults injected into this node, which stay active until they are healed or the process exits. They drop or delay
- * frames to and from other nodes, fail or delay disk writes, pause the event loop, and skew the wall clock. They
- * exist only if chaos.enabled is true.
+ * frames to and from other nodes, reject their connections, fail or delay disk writes, pause the event loop, and skew
+ * the wall clock. They exist only if chaos.enabled is true.
  */
 import { unreachable } from '../../common/assert.ts'
 import { type ClientFault, clientFaultKey } from '../../common/client-faults.ts'
@@ -18,6 +18,7 @@ import { CpuFault } from './process/cpu-fault.ts'
 /** Faults of one direction of a link. */
 interface DirectionFaults {
   readonly isCut: boolean
+  readonly isRejected: boolean
   readonly lostPerMillion: number
   /** The treatment of frames that are not lost. */
   readonly decision: FaultDecision
@@ -28,7 +29,7 @@ interface LinkFaults {
   readonly out: DirectionFaults
 }
 
-const noFaults: DirectionFaults = { isCut: false, lostPerMillion: 0, decision: 'pass' }
+const noFaults: DirectionFaults = { isCut: false, isRejected: false, lostPerMillion: 0, decision: 'pass' }
 const million = 1_000_000
 
 /** Applies the active faults to each frame and each disk write. */
@@ -45,6 +46,7 @@ export class NodeFaults implements FaultControl, PeerFaults, DiskFaults {
   skewMs: Millis = 0
   /** Receives the active client faults after every change. */
   onClientFaults: ((faults: readonly ClientFault[]) => void) | undefined
+  onRejection: PeerFaults['onRejection']
   /** Called when faults are healed. */
   onHeal: (() => void) | undefined
   block: DiskFaults['block']
@@ -67,6 +69,7 @@ export class NodeFaults implements FaultControl, PeerFaults, DiskFaults {
       this.#inForce.set(key, fault)
     }
     this.#update()
+    if (faults.some(({ kind }) => kind === 'reject')) this.onRejection?.()
   }
 
   heal(peers: readonly NodeId[] | 'all'): void {
@@ -88,6 +91,10 @@ export class NodeFaults implements FaultControl, PeerFaults, DiskFaults {
 
   incoming(from: NodeId | undefined): FaultDecision {
     return this.hasLinkFaults ? this.#decide(this.#link(from).in) : 'pass'
+  }
+
+  rejects(peer: NodeId, direction: 'in' | 'out'): boolean {
+    return this.hasLinkFaults && this.#link(peer)[direction].isRejected
   }
 
   write(): DiskFault {
@@ -150,13 +157,14 @@ export function skewedClock(clock: Clock, faults: Pick<NodeFaults, 'skewMs'>): C
 type LinkFault = Extract<Fault, { readonly peers: FaultPeers }>
 
 function isLinkFault(fault: Fault): fault is LinkFault {
-  return fault.kind === 'cut' || fault.kind === 'slow'
+  return 'peers' in fault
 }
 
 /** Returns the identity of a fault. A fault replaces an earlier fault with the same key. */
 function keyOf(fault: Fault): string {
   switch (fault.kind) {
     case 'cut':
+    case 'reject':
     case 'slow':
       return `${fault.kind} ${fault.direction} ${fault.peers === 'all' ? 'all' : [...fault.peers].sort((a, b) => a - b).join()}`
     case 'client':
@@ -190,6 +198,7 @@ function combine(
   const lossRate = Math.max(0, ...slow.map((fault) => fault.lossRate))
   return {
     isCut: here.some(({ kind }) => kind === 'cut'),
+    isRejected: here.some(({ kind }) => kind === 'reject'),
     lostPerMillion: Math.round(lossRate * million),
     decision: delayMs > 0 ? { delayMs } : 'pass',
   }

@@ -18,9 +18,10 @@ export type FaultOptions = Readonly<Partial<Record<FaultOption, string | boolean
 export function parseFaultOptions(kind: FaultKind, given: FaultOptions, style: 'flags' | 'object'): FaultParameters {
   const { defaults, needs = {} } = faultTable[kind]
   const own = Object.fromEntries(optionsOfFault(kind).map((name) => [name, given[name] ?? defaults?.[name]]))
+  const nameOf = (name: string): string => (style === 'flags' ? `--${name}` : `"${name}"`)
   const needed = Object.entries(needs)
   if (needed.length > 0 && needed.every(([name]) => own[name] === undefined)) {
-    const names = needed.map(([name]) => (style === 'flags' ? `--${name}` : `"${name}"`))
+    const names = needed.map(([name]) => nameOf(name))
     const examples = needed.map(([name, value]) =>
       style === 'flags' ? `--${name} ${value}` : `{ ${name}: '${value}' }`,
     )
@@ -29,11 +30,16 @@ export function parseFaultOptions(kind: FaultKind, given: FaultOptions, style: '
       `For example: ${examples.join(', ')}${examples.length > 1 ? ', or both' : ''}.`,
     )
   }
-  const { delay, loss, share, by, in: isIn = false, out: isOut = false, oneWay } = own
+  const { delay, loss, share, by, in: isIn = false, out: isOut = false, oneWay, reject } = own
+  if (reject === true && (delay ?? loss) !== undefined) {
+    const [rejecting, other] = ['reject', delay === undefined ? 'loss' : 'delay'].map(nameOf)
+    throw usageFailure(`${rejecting} cannot be combined with ${other}.`, 'A rejecting link carries no messages.')
+  }
   return {
     ...(delay !== undefined && { delayMs: parseDelay(String(delay)) }),
     ...(share !== undefined && { delayMs: parseCpuShare(String(share)) }),
     ...(loss !== undefined && { loss: parseLoss(String(loss)) }),
+    ...(reject === true && { rejects: true }),
     ...(by !== undefined && { skewMs: parseSkew(String(by)) }),
     ...((isIn !== isOut || oneWay === true) && { direction: isIn === true ? 'in' : 'out' }),
   }

@@ -96,7 +96,7 @@ async function faultLink(
     )
   if (node.port === null) return faultLink(state, [peer, node], fault, opposites[direction], timeoutMs)
   const injected = { ...fault, peers: [peer.id], direction }
-  const verb = fault.kind === 'slow' ? 'has ' : direction === 'both' ? 'is ' : ''
+  const verb = { slow: 'has ', reject: '', cut: direction === 'both' ? 'is ' : '' }[fault.kind]
   const faults = await request(state, node, { faults: [injected] }, timeoutMs)
   return { ...changed(node, `${verb}${describeFault(injected)}`), faults }
 }

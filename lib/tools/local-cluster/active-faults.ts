@@ -28,6 +28,6 @@ export function upToDateFirst<T extends { readonly id: number }>(
   faults: ReadonlyMap<number, readonly Fault[]>,
 ): readonly T[] {
   const isStale = ({ id }: T): boolean =>
-    faults.get(id)?.some(({ kind }) => kind === 'cut' || kind === 'diskFull') === true
+    faults.get(id)?.some(({ kind }) => kind === 'cut' || kind === 'reject' || kind === 'diskFull') === true
   return [...nodes.filter((node) => !isStale(node)), ...nodes.filter(isStale)]
 }

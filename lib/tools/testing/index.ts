@@ -74,6 +74,8 @@ export interface DeedOptions {
   readonly out?: boolean
   /** Limits `link` to the messages from the first node to the second. */
   readonly oneWay?: boolean
+  /** Makes `link` close and refuse connections, as a firewall does, instead of dropping the messages. */
+  readonly reject?: boolean
   /** Waits this long, such as `5s`, and then starts, resumes or heals the same nodes. */
   readonly for?: string
 }
