@@ -13,6 +13,7 @@ const pages = [
 const scripts = [
   'raft/scripts',
   'replication/scripts',
+  'liveness/scripts',
   'coordinator/classic',
   'coordinator/transactions',
   'coordinator/share/scripts',

@@ -101,7 +101,7 @@ export const samsaConfigs = {
   'samsa.broker.disconnect.grace.ms': define(
     'int',
     '150',
-    'Time in which a broker must reconnect to the active controller after its connections have closed. Otherwise, the broker is fenced. Unless this config is set, the period ends as soon as the port of the broker refuses a connection. With at least `broker.session.timeout.ms`, a controller always waits for the whole session, as in Kafka.',
+    'Time in which a broker must reconnect to the active controller after its connections have closed. Otherwise, the broker is fenced. Unless this config is set, the period ends as soon as the port of the broker refuses a connection, provided that most nodes are still connected. With at least `broker.session.timeout.ms`, a controller always waits for the whole session, as in Kafka.',
     { min: 0 },
   ),
   'samsa.maintenance.nodes': define(

@@ -29,7 +29,7 @@ import {
 import { createMatchTopics } from './groups/match-topics.ts'
 import type { HealthMonitor } from './health/health-monitor.ts'
 import { type NodeStatements, respondToPoll } from './leadership/follower-polls.ts'
-import { type BrokerSession, LeadershipChecks } from './leadership/leadership-checks.ts'
+import { type BrokerLease, LeadershipChecks } from './leadership/leadership-checks.ts'
 import { LocalReplicas } from './local-replicas.ts'
 import type { LogConfig } from './log-config.ts'
 import { inspectLogs } from './log-inspection.ts'
@@ -130,8 +130,8 @@ export interface BrokerDeps extends Pick<LogRepairDeps, 'askForBatches' | 'hasRo
   readonly askForRepair?: AskNode | undefined
   /** The verdicts about this broker and its peers; undefined for a single broker. */
   readonly health?: HealthMonitor | undefined
-  /** The session with the controller. By default, it never expires. */
-  readonly session?: BrokerSession | undefined
+  /** The broker's lease. By default, it never expires. */
+  readonly lease?: BrokerLease | undefined
   /** Adds partitions to transactions. By default, it calls the transaction coordinators of this cluster. */
   readonly participation?: Participation | undefined
 }
@@ -308,7 +308,7 @@ interface LaterParts {
 
 function leadershipChecks(
   { nodeId }: BrokerOptions,
-  { clock, turns, session, health, askFollowers: askNode }: BrokerDeps,
+  { clock, turns, lease, health, askFollowers: askNode }: BrokerDeps,
   { replicas, coordinators }: LaterParts,
 ): LeadershipChecks {
   const onChange = (): void => {
@@ -319,7 +319,7 @@ function leadershipChecks(
     for (const coordinator of coordinators()) coordinator.leadershipMayHaveChanged()
   }
   const partitions = () => replicas().all()
-  return new LeadershipChecks({ nodeId, clock, turns, session, health, askNode, partitions, onChange })
+  return new LeadershipChecks({ nodeId, clock, turns, lease, health, askNode, partitions, onChange })
 }
 
 /** Creates the dependencies that all replicas of the broker share. */

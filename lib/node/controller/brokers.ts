@@ -193,13 +193,22 @@ export function* fenceBroker(
 function* fencingRecords(
   image: MetadataImage,
   config: BrokerConfig,
-  { brokerId, brokerEpoch }: BrokerImage,
+  { brokerId, brokerEpoch, isDiskFull, isShuttingDown }: BrokerImage,
   reason: FencingReason,
 ): Steps<MetadataRecord[]> {
   markReached('a broker is fenced', brokerId)
   const cause = { reason: reason === 'shutDown' ? 'brokerShuttingDown' : 'brokerFenced', because: brokerId } as const
+  // The image has no fencing reasons, so later controllers recognize a shutdown by this flag (`hasShutDown`).
+  const state = {
+    type: 'brokerState',
+    brokerId,
+    brokerEpoch,
+    isDiskFull,
+    isShuttingDown: reason === 'shutDown',
+  } as const
   return [
     ...(yield* leaderAndIsrUpdates({ image, config, changed: { id: brokerId, state: 'fenced' }, cause })),
+    ...(state.isShuttingDown === isShuttingDown ? [] : [state]),
     { type: 'fenceBroker', brokerId, brokerEpoch, fenced: true, reason },
   ]
 }

@@ -9,7 +9,7 @@ import type { VerdictsOf } from './broker-verdicts.ts'
 import type { IsCorrupt } from './corrupt-replicas.ts'
 import type { ItemError } from './item-error.ts'
 import type { ReportsOf } from './log-reports.ts'
-import type { SessionState } from './broker-sessions.ts'
+import type { SessionState } from '../liveness/broker-sessions.ts'
 
 /** The inputs of a decision, in addition to the image and the request. */
 export interface DecisionInputs {

@@ -2,6 +2,7 @@
  * A broker's membership in the cluster, as in KRaft: it registers with the active controller, is unfenced once it has
  * caught up, sends heartbeats, and asks for a controlled shutdown before it stops.
  */
+import { assert } from '../../common/assert.ts'
 import { delay } from '../../io/delay.ts'
 import { ApiError, isRetriable } from '../../common/errors.ts'
 import type { BrokerEpoch, DirectoryId, Millis, NodeId, Uuid, TopicPartition } from '../../common/ids.ts'
@@ -155,7 +156,8 @@ export class BrokerRegistration {
   async startHeartbeats(): Promise<void> {
     while (!this.#stopping) {
       const response = await this.#heartbeat('stay', this.#options.sessionTimeoutMs)
-      if (response?.isFenced === false) break
+      // The first lease has no conditions, so the broker must not serve before it has the revocations that it missed.
+      if (response?.isFenced === false && this.#deps.quorum.image.endOffset >= (response.leaseEndOffset ?? 0)) break
       await delay(this.#deps.clock, retryMs)
     }
     if (this.#stopping) throw stoppedEarly()
@@ -249,6 +251,7 @@ export class BrokerRegistration {
   ): Promise<Heartbeat | undefined> {
     const { quorum, lease, clock, logger } = this.#deps
     const brokerId = this.#options.nodeId
+    assert(this.#epoch >= 0, 'a broker registers before its first heartbeat')
     const isDiskFull = this.#isDiskFull
     const sentAt = clock.monotonic()
     const verdicts = this.#deps.verdicts?.()

@@ -2,15 +2,19 @@
  * Delays the response to a change until every healthy broker has applied it. Otherwise, a client could still write
  * through another broker after its permission was revoked, or into a topic that was deleted.
  *
- * A revocation also waits for the other brokers, until their leases have ended. They cannot renew a lease without it.
+ * A revocation also waits for the other brokers, until their leases must have ended. They cannot renew a lease without
+ * it. Neither a fencing nor a closed connection ends that wait, because a broker may not have noticed either.
  *
  * The change is already committed, so a broker that does not confirm it in time never makes it fail.
  */
+import { assert } from '../../common/assert.ts'
+import { ApiError } from '../../common/errors.ts'
 import type { Clock, Logger } from '../../common/deps.ts'
 import type { Millis, NodeId, Offset } from '../../common/ids.ts'
 import { message, sint64 } from '../../common/message.ts'
 import type { Turns } from '../../io/turns.ts'
 import type { AskNode } from '../broker/transactions/transaction-coordinator-service.ts'
+import { awaitedBrokers, hasShutDown, type RunningLease } from '../liveness/lease-ends.ts'
 import type { NodeQuorum } from '../quorum/quorum.ts'
 import { isRevocation, mayChangeMetadata } from '../quorum/request-kinds.ts'
 import type { Quorum } from '../quorum/types.ts'
@@ -21,6 +25,8 @@ import { delay } from '../../io/delay.ts'
 
 /** The longest delay of a response, except for a revocation. */
 const limitMs: Millis = 1000
+/** A revocation may wait this long whatever its timeout, which is less than the 30 s that most clients allow. */
+const revocationMs: Millis = 20_000
 /** The interval at which a revocation checks the brokers that have not confirmed it. */
 const recheckMs: Millis = 20
 /** A request outlasts the limit, so that a broker that is behind does not delay each of the following changes. */
@@ -46,8 +52,6 @@ interface BarrierDeps {
   readonly askNode: AskNode
   readonly isSlow: (nodeId: NodeId) => boolean
   readonly leaseMs: Millis
-  /** Whether a broker, which may be this one, may still serve clients from its own metadata. */
-  readonly mayServe: (nodeId: NodeId) => boolean
 }
 
 /** Has at most one request to each peer in flight, on behalf of all changes that are waiting. */
@@ -57,6 +61,7 @@ export class ChangeBarrier {
   /** The requests in flight. Each resolves with false if it fails, or as soon as it has exceeded the limit. */
   readonly #rounds = new Map<NodeId, Promise<boolean>>()
   #latestChange: Offset = 0
+  #isClosed = false
 
   constructor(deps: BarrierDeps) {
     this.#deps = deps
@@ -80,16 +85,22 @@ export class ChangeBarrier {
       subscribe: (listener) => quorum.subscribe(listener),
       close: () => quorum.close(),
       request: async (request, timeoutMs, origin) => {
-        const { response, endOffset } = await quorum.decide(request, timeoutMs, origin)
+        const { response, endOffset, leases } = await quorum.decide(request, timeoutMs, origin)
         if (!mayChangeMetadata(request)) return response
         const decidedAt = clock.monotonic()
         await this.#inForce(endOffset)
-        if (isRevocation(request)) await this.#outlastLeases(endOffset, decidedAt, timeoutMs)
+        if (isRevocation(request))
+          await this.#outlast(leases ?? this.#assumedLeases(), endOffset, decidedAt, timeoutMs ?? Infinity)
         // One round may complete a thousand changes.
         if (!turns.mayRun('changes')) await turns.next('changes')
         return response
       },
     }
+  }
+
+  /** Fails the revocations that are waiting, which would otherwise delay the shutdown. */
+  close(): void {
+    this.#isClosed = true
   }
 
   #inForce(endOffset: Offset): Promise<void> {
@@ -108,18 +119,37 @@ export class ChangeBarrier {
     })
   }
 
-  async #outlastLeases(endOffset: Offset, decidedAt: Millis, timeoutMs: Millis = Infinity): Promise<void> {
-    const { nodeId, quorum, clock, logger, leaseMs, mayServe } = this.#deps
-    const appliedBy = (id: NodeId): Offset => (id === nodeId ? quorum.appliedEndOffset : (this.#confirmed.get(id) ?? 0))
-    for (let waitedMs; (waitedMs = clock.monotonic() - decidedAt) < leaseMs; await delay(clock, recheckMs)) {
-      const brokerIds = [...quorum.image.brokers.keys()].filter((id) => appliedBy(id) < endOffset && mayServe(id))
-      if (brokerIds.length === 0) return
+  /** A controller of an earlier release reports no leases, so any broker may have just renewed its own. */
+  #assumedLeases(): readonly RunningLease[] {
+    const { quorum, leaseMs } = this.#deps
+    const brokers = [...quorum.image.brokers.values()].filter((broker) => !hasShutDown(broker))
+    return brokers.map(({ brokerId }) => ({ brokerId, leftMs: leaseMs }))
+  }
+
+  async #outlast(
+    leases: readonly RunningLease[],
+    endOffset: Offset,
+    decidedAt: Millis,
+    timeoutMs: Millis,
+  ): Promise<void> {
+    const { nodeId, quorum, clock, logger, leaseMs } = this.#deps
+    const hasConfirmed = (id: NodeId): boolean =>
+      (id === nodeId ? quorum.appliedEndOffset : (this.#confirmed.get(id) ?? 0)) >= endOffset
+    for (; ; await delay(clock, recheckMs)) {
+      const waitedMs = clock.monotonic() - decidedAt
+      const brokerIds = awaitedBrokers(leases, hasConfirmed, waitedMs)
+      if (brokerIds.length === 0) {
+        if (!leases.every(({ brokerId }) => hasConfirmed(brokerId)))
+          markReached('a change has waited for the end of a lease')
+        return
+      }
+      if (this.#isClosed)
+        throw new ApiError('REQUEST_TIMED_OUT', `node ${nodeId} is stopping; the change may not be in force yet`)
       // The client must get its response, even if the sessions are longer than its timeout.
-      if (waitedMs >= timeoutMs / 2)
+      if (waitedMs >= Math.max(revocationMs, timeoutMs / 2))
         return logger.warn({ brokerIds, leaseMs }, 'brokers may not enforce a change until their leases end')
       for (const id of brokerIds) if (id !== nodeId && !this.#rounds.has(id)) void this.#startRound(id)
     }
-    markReached('a change has waited for the end of a lease')
   }
 
   async #appliedBy(peer: NodeId, endOffset: Offset): Promise<void> {
@@ -128,7 +158,8 @@ export class ChangeBarrier {
   }
 
   #startRound(peer: NodeId): Promise<boolean> {
-    const { clock, logger } = this.#deps
+    const { nodeId, clock, logger } = this.#deps
+    assert(peer !== nodeId && !this.#rounds.has(peer), 'each peer has at most one request in flight')
     const round = new Promise<boolean>((resolve) => {
       const timer = clock.after(limitMs, () => {
         logger.warn(

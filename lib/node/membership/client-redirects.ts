@@ -1,6 +1,6 @@
 /** Sends the clients of a broker elsewhere once it is cut off from its cluster. */
 import type { Logger } from '../../common/deps.ts'
-import type { Authority } from '../lease/authority.ts'
+import type { Authority } from '../liveness/authority.ts'
 import type { Scope } from '../server/network/request-scope.ts'
 
 /** Dependencies of `ClientRedirects`. */

@@ -1,12 +1,13 @@
-/** The shell of the lease (lib/node/lease). It reads the clock, pings the peers, and reports the broker's authority. */
+/** The shell of the lease (lib/node/liveness). It reads the clock, pings the peers, and reports the authority. */
+import { assert } from '../../common/assert.ts'
 import type { Clock, Logger, Timer } from '../../common/deps.ts'
 import type { Millis, NodeId } from '../../common/ids.ts'
 import { markReached } from '../../common/mark.ts'
-import type { BrokerSession, LeadershipChecks } from '../broker/leadership/leadership-checks.ts'
-import { type Authority, Evidence, type Surroundings, type Testimony } from '../lease/authority.ts'
-import type { Grant } from '../lease/grants.ts'
-import { Lease, type MetadataProgress } from '../lease/lease.ts'
-import type { LeaseTimes } from '../lease/times.ts'
+import type { BrokerLease, LeadershipChecks } from '../broker/leadership/leadership-checks.ts'
+import { type Authority, Evidence, type Surroundings, type PeerReport } from '../liveness/authority.ts'
+import type { Grant } from '../liveness/grants.ts'
+import { Lease, type MetadataProgress } from '../liveness/lease.ts'
+import type { LeaseTimes } from '../liveness/times.ts'
 
 /** Dependencies of `LeaseWatch`. */
 export interface LeaseDeps {
@@ -17,19 +18,19 @@ export interface LeaseDeps {
   readonly logger: Logger
   readonly observe: () => Surroundings & MetadataProgress
   /** Resolves with undefined if the peer has not responded. */
-  readonly ping: (nodeId: NodeId, timeoutMs: Millis) => Promise<Testimony | undefined>
+  readonly ping: (nodeId: NodeId, timeoutMs: Millis) => Promise<PeerReport | undefined>
   /** Returns the time within which a majority of the voters has fetched from this node, or 0 if it does not lead. */
   readonly majoritySilentMs: () => Millis
   readonly heartbeatSoon: () => void
 }
 
 /** The number of peers that are asked. One fault leaves at least two of them with a controller. */
-const maxWitnesses = 3
+const maxAskedPeers = 3
 /** The interval between checks while a renewal waits for metadata, or requests wait for the lease. */
 const recheckMs: Millis = 50
 
 /** A running broker's lease. Getters read the clock, because a resumed process gets requests before timers fire. */
-export class LeaseWatch implements BrokerSession {
+export class LeaseWatch implements BrokerLease {
   /** The broker's leaders, once its partitions are open. */
   leaders: Pick<LeadershipChecks, 'contactChanged' | 'heartbeatOverdue' | 'followedUntil'> | undefined
   readonly #listeners: ((authority: Authority) => void)[] = []
@@ -65,13 +66,13 @@ export class LeaseWatch implements BrokerSession {
     return this.#lease.isSelfConfirmed
   }
 
-  get isSessionExpired(): boolean {
+  get isExpired(): boolean {
     return this.#deps.clock.monotonic() >= this.#lease.endsAt
   }
 
   /** The time since which the lease has lasted without a gap, or Infinity if it has expired. */
   get leasedSince(): Millis {
-    return this.isSessionExpired ? Infinity : this.#lease.regainedAt
+    return this.isExpired ? Infinity : this.#lease.regainedAt
   }
 
   get soleLeadersUntil(): Millis {
@@ -83,7 +84,7 @@ export class LeaseWatch implements BrokerSession {
   }
 
   get authority(): Authority {
-    if (!this.isSessionExpired) return 'leased'
+    if (!this.isExpired) return 'leased'
     return this.#isClosed ? 'unconfirmed' : this.#evidence.authority(this.#now())
   }
 
@@ -105,6 +106,7 @@ export class LeaseWatch implements BrokerSession {
 
   /** Calls `resume` once `holdsRequests` is false. */
   hold(resume: () => void): void {
+    assert(this.isExpired && !this.#isClosed, 'only a running broker without a lease holds requests')
     markReached('a request waits for the lease')
     this.#held.push(resume)
   }
@@ -130,7 +132,7 @@ export class LeaseWatch implements BrokerSession {
   responded(sentAt: Millis, response: Grant & { readonly isFenced: boolean }): void {
     if (this.#isClosed) return
     const now = this.#now()
-    // This node's own controller is no witness that a quorum exists.
+    // This node's own controller is no evidence that a quorum exists.
     if (this.#controller !== this.#deps.nodeId) this.#evidence.controllerResponded(response, now)
     if (!response.isFenced)
       this.#lease.granted(sentAt, response, this.#deps.observe(), now, now - this.#deps.majoritySilentMs())
@@ -171,6 +173,10 @@ export class LeaseWatch implements BrokerSession {
     lease.advance(observed, now)
     this.#evidence.observe(this.#isUnwritable ? { ...observed, disk: 'unwritable' } : observed, now)
     const authority = this.#evidence.authority(now)
+    assert(
+      lease.confirmedAt === -Infinity || lease.endsAt <= lease.confirmedAt + this.#times.leaseMs,
+      'a lease ends at most one session timeout after its heartbeat was sent',
+    )
     const isOverdue = now >= lease.overdueAt
     if (isOverdue && now >= this.#pingAt) this.#askPeers(observed.peers, now)
     this.#followedUntil = authority === 'doubtful' ? (this.leaders?.followedUntil ?? Infinity) : -Infinity
@@ -179,6 +185,7 @@ export class LeaseWatch implements BrokerSession {
       authority === 'leased' ? lease.endsAt : Infinity,
       lease.isWaiting || authority === 'doubtful' ? now + recheckMs : Infinity,
     )
+    assert(nextAt < Infinity || lease.endsAt === Infinity, 'a lease that can end is checked again')
     // Timers may fire slightly early.
     if (nextAt < Infinity) this.#checkAfter(Math.ceil(nextAt - now) + 1)
     this.#report(authority)
@@ -193,9 +200,9 @@ export class LeaseWatch implements BrokerSession {
   #askPeers(peers: readonly NodeId[], now: Millis): void {
     this.#pingAt = now + this.#times.pingIntervalMs
     this.leaders?.heartbeatOverdue()
-    for (const id of peers.slice(0, maxWitnesses))
-      void this.#deps.ping(id, this.#times.leaseMs).then((testimony) => {
-        if (testimony !== undefined) this.#evidence.peerResponded(id, now, testimony, this.#now())
+    for (const id of peers.slice(0, maxAskedPeers))
+      void this.#deps.ping(id, this.#times.leaseMs).then((report) => {
+        if (report !== undefined) this.#evidence.peerResponded(id, now, report, this.#now())
       })
   }
 

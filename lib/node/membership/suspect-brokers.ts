@@ -9,6 +9,7 @@
  */
 import type { Millis, NodeId } from '../../common/ids.ts'
 import type { Clock, Timer } from '../../common/deps.ts'
+import type { PeerView } from '../liveness/peer-view.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 
 /**
@@ -24,14 +25,17 @@ const listedMs: Readonly<Record<Failure, Millis>> = { hung: 8000, crashed: 500 }
 /** Combines the connection state and the metadata of each broker. */
 export class SuspectBrokers {
   readonly #clock: Clock
+  readonly #view: Pick<PeerView, 'peers' | 'lossOf'>
   #image: MetadataImage
-  readonly #connected = new Set<NodeId>()
-  readonly #disconnected = new Map<NodeId, Timer>()
+  /** The end of the wait for each broker that is about to be fenced. */
+  readonly #awaited = new Map<NodeId, Timer>()
   readonly #listed = new Map<NodeId, { readonly failure: Failure; readonly timer: Timer }>()
   #waiting: (() => void)[] = []
 
-  constructor(clock: Clock, image: MetadataImage) {
+  /** `clock` must be the clock of the view. */
+  constructor(clock: Clock, view: Pick<PeerView, 'peers' | 'lossOf'>, image: MetadataImage) {
     this.#clock = clock
+    this.#view = view
     this.#image = image
   }
 
@@ -49,46 +53,49 @@ export class SuspectBrokers {
    * broker.
    */
   settled(): Promise<void> | undefined {
-    if (this.#disconnected.size === 0) return undefined
+    if (this.#awaited.size === 0) return undefined
     return new Promise((resolve) => this.#waiting.push(resolve))
   }
 
   connected(nodeId: NodeId): void {
-    this.#connected.add(nodeId)
     this.#settle(nodeId)
   }
 
   /** Handles a lost connection. It is also called for each failed attempt to reconnect, which has no further effect. */
   disconnected(nodeId: NodeId): void {
     if (this.#listed.get(nodeId)?.failure === 'hung') this.#list(nodeId, 'crashed')
-    if (!this.#connected.delete(nodeId) || !isUnfenced(this.#image, nodeId)) return
-    this.#disconnected.get(nodeId)?.cancel()
-    this.#disconnected.set(
-      nodeId,
-      this.#clock.after(fencingMs, () => this.#settle(nodeId)),
-    )
+    const broker = this.#image.brokers.get(nodeId)
+    if (broker?.fenced !== false || this.#awaited.has(nodeId)) return
+    const now = this.#clock.monotonic()
+    const loss = this.#view.lossOf({ nodeId, incarnationId: broker.incarnationId }, now)
+    const leftMs = loss?.wasConnected === true ? loss.since + fencingMs - now : 0
+    if (leftMs > 0)
+      this.#awaited.set(
+        nodeId,
+        this.#clock.after(leftMs, () => this.#settle(nodeId)),
+      )
   }
 
   apply(image: MetadataImage): void {
     const previous = this.#image
     this.#image = image
-    for (const nodeId of this.#disconnected.keys()) if (!isUnfenced(image, nodeId)) this.#settle(nodeId)
+    for (const nodeId of this.#awaited.keys()) if (!isUnfenced(image, nodeId)) this.#settle(nodeId)
     for (const nodeId of this.#listed.keys()) if (image.brokers.get(nodeId)?.fenced !== true) this.#unlist(nodeId)
     for (const { brokerId, fenced, isShuttingDown } of image.brokers.values()) {
       const wasAlive = isUnfenced(previous, brokerId) && previous.brokers.get(brokerId)?.isShuttingDown === false
       if (wasAlive && fenced && !isShuttingDown)
-        this.#list(brokerId, this.#connected.has(brokerId) ? 'hung' : 'crashed')
+        this.#list(brokerId, this.#view.peers.has(brokerId) ? 'hung' : 'crashed')
     }
   }
 
   close(): void {
-    for (const nodeId of this.#disconnected.keys()) this.#settle(nodeId)
+    for (const nodeId of this.#awaited.keys()) this.#settle(nodeId)
     for (const nodeId of this.#listed.keys()) this.#unlist(nodeId)
   }
 
   #settle(nodeId: NodeId): void {
-    this.#disconnected.get(nodeId)?.cancel()
-    if (!this.#disconnected.delete(nodeId) || this.#disconnected.size > 0) return
+    this.#awaited.get(nodeId)?.cancel()
+    if (!this.#awaited.delete(nodeId) || this.#awaited.size > 0) return
     const waiting = this.#waiting
     this.#waiting = []
     for (const resolve of waiting) resolve()

@@ -12,15 +12,10 @@ import type { Clock, Logger, Random, Timer } from '../../common/deps.ts'
 import { type BrokerConfig, explicit } from '../../config/resolve.ts'
 import { activationRecords } from '../controller/activation.ts'
 import { maxElections } from '../controller/balance-leaders.ts'
-import type {
-  ControllerRequest,
-  ControllerResponse,
-  DecidedRequest,
-  QuorumRequest,
-  QuorumView,
-} from '../controller/requests.ts'
+import type { ControllerRequest, DecidedRequest, QuorumRequest, QuorumView } from '../controller/requests.ts'
 import { type Heartbeat, isRoutineHeartbeat } from '../controller/brokers.ts'
-import type { ExpiredSession } from '../controller/broker-sessions.ts'
+import type { ExpiredSession } from '../liveness/broker-sessions.ts'
+import type { MetadataImage } from '../metadata/image.ts'
 import type { MetadataRecord } from '../metadata/records.ts'
 import type { PeerIdentity } from '../rpc/types.ts'
 import { ChangeQuotas } from '../quotas/change-quotas.ts'
@@ -29,7 +24,11 @@ import { CorruptReplicas } from '../controller/corrupt-replicas.ts'
 import { SlowLeaders } from './slow-leaders.ts'
 import type { AddressedChange, RequestOutcome } from './controller-codec.ts'
 import { LogComparisons } from './log-comparisons.ts'
-import { Grants } from '../lease/grants.ts'
+import { Grants } from '../liveness/grants.ts'
+import { LeaseEnds } from '../liveness/lease-ends.ts'
+import type { PeerView } from '../liveness/peer-view.ts'
+import { leaseTimes } from '../liveness/times.ts'
+import { checkQuorumMsOf } from './replica-options.ts'
 import { NodeVersions } from './node-versions.ts'
 import { type PreparedDecision, type PreparedEntries, UncommittedState } from './uncommitted-state.ts'
 import { QuorumRequests, type VoterCheck } from './quorum-requests.ts'
@@ -37,7 +36,7 @@ import { LeadershipLostError, type MetadataReplica } from './replica-types.ts'
 import { complete, type Steps } from '../../common/steps.ts'
 import { SerialJobs } from '../../io/serial-jobs.ts'
 import type { Turns } from '../../io/turns.ts'
-import { concernsRegistration, faultyBrokerOf, isFromClient, isQuorumRequest } from './request-kinds.ts'
+import { concernsRegistration, faultyBrokerOf, isFromClient, isQuorumRequest, isRevocation } from './request-kinds.ts'
 import type { DecisionInputs } from '../controller/decision.ts'
 
 /** Options that are fixed at startup. */
@@ -49,6 +48,7 @@ export interface ControllerOptions {
 /** Dependencies of the controller. */
 export interface ControllerDeps {
   readonly replica: MetadataReplica
+  readonly peerView: PeerView<PeerIdentity>
   readonly checkVoter: VoterCheck
   readonly clock: Clock
   readonly turns: Turns
@@ -87,28 +87,32 @@ export class ActiveController {
   /** The activation in progress, which is pending until the log has been replayed to its end. */
   #activation: Promise<UncommittedState | undefined> | undefined
   #grants = new Grants(0)
+  #leaseEnds: LeaseEnds | undefined
+  /** The last other node that this node has known as the leader. */
+  #predecessor: { readonly id: NodeId; readonly epoch: Epoch } | undefined
   #balancingTimer: Timer | undefined
   #closed = false
 
   constructor(options: ControllerOptions, deps: ControllerDeps) {
     this.#options = options
     this.#deps = deps
-    const { replica, clock } = deps
+    const { replica, clock, peerView } = deps
     const { config, nodeId } = options
+    const grace = 'samsa.broker.disconnect.grace.ms'
     this.#sessions = new SessionMonitor(
-      { timeoutMs: config['broker.session.timeout.ms'], graceMs: config['samsa.broker.disconnect.grace.ms'] },
       {
-        clock,
-        brokers: () => this.#state?.image.brokers.values() ?? [],
-        fence: (session) => void this.#fence(session),
+        timeoutMs: config['broker.session.timeout.ms'],
+        graceMs: config[grace],
+        trustsRefusals: !config[explicit].has(grace),
       },
+      { clock, peerView, fence: (session) => void this.#fence(session) },
     )
     const changeQuotas = new ChangeQuotas({
       count: config['controller.quota.window.num'],
       sizeMs: config['controller.quota.window.size.seconds'] * 1000,
     })
     this.#quorumRequests = new QuorumRequests(nodeId, replica, clock, changeQuotas, deps.checkVoter)
-    this.#versions = new NodeVersions(nodeId)
+    this.#versions = new NodeVersions(nodeId, peerView.peers)
     this.#decisions = new SerialJobs(deps.turns)
     this.#comparisons = new LogComparisons({
       clock,
@@ -149,21 +153,9 @@ export class ActiveController {
     return status.isActive ? this.#quorumRequests.describe(status) : undefined
   }
 
-  /** Called when a node has connected. */
-  connected(peer: PeerIdentity): void {
-    this.#versions.connected(peer)
-    this.#sessions.connected(peer.nodeId, peer.incarnationId)
-  }
-
-  /** Called when the last connection to a node has closed, or connecting to it failed. */
-  disconnected(nodeId: NodeId): void {
-    this.#versions.disconnected(nodeId)
-    this.#sessions.disconnected(nodeId)
-  }
-
-  /** Called when a node is known to have exited. A grace period that the operator has set still applies. */
-  exited(nodeId: NodeId): void {
-    if (!this.#options.config[explicit].has('samsa.broker.disconnect.grace.ms')) this.#sessions.exited(nodeId)
+  /** Called when the view has new evidence against a node. */
+  peerFailed(): void {
+    this.#sessions.schedule()
   }
 
   /** Deactivates the controller permanently. */
@@ -266,6 +258,7 @@ export class ActiveController {
     const { records, entries, image } = prepared
     let { response } = prepared
     const { epoch } = state
+    const now = this.#deps.clock.monotonic()
     if (entries.length > 0) {
       this.#versions.require(records, state.image)
       const proposed = this.#deps.replica.propose(entries)
@@ -273,16 +266,19 @@ export class ActiveController {
       const before = state.image
       state.advance(image, proposed.baseOffset)
       this.#grants.appended(records, before, state.endOffset, faultyBrokerOf(request))
+      this.#leaseEnds?.appended(records, before, now)
       this.#comparisons.schedule()
     }
-    this.#touchSession(request, response)
+    this.#touchSession(request, image)
     if (request.kind === 'brokerHeartbeat') {
       this.#slowLeaders.received(request, image)
       this.#corruptReplicas.set(request.brokerId, request.corrupt?.logs)
       const { highWatermark } = this.#deps.replica.status()
       response = { ...response, ...this.#grants.grant(request.brokerId, request.metadataEndOffset, highWatermark) }
+      if (image.brokers.get(request.brokerId)?.fenced === false) this.#leaseEnds?.renewed(request.brokerId, now)
     }
-    return { outcome: { kind: 'answered', response, endOffset: state.endOffset }, records, epoch }
+    const leases = isRevocation(request) && { leases: this.#leaseEnds?.running(now) }
+    return { outcome: { kind: 'answered', response, endOffset: state.endOffset, ...leases }, records, epoch }
   }
 
   /** Logs committed broker state changes. */
@@ -302,11 +298,11 @@ export class ActiveController {
     }
   }
 
-  #touchSession(request: DecidedRequest, response: ControllerResponse<DecidedRequest>): void {
-    if (request.kind === 'brokerHeartbeat') this.#sessions.touch(request.brokerId, request.brokerEpoch)
-    else if (request.kind === 'registerBroker' && 'brokerEpoch' in response)
-      this.#sessions.touch(request.brokerId, response.brokerEpoch)
-    else if (request.kind === 'unregisterBroker') this.#sessions.forget(request.brokerId)
+  #touchSession(request: DecidedRequest, { brokers }: MetadataImage): void {
+    if (!concernsRegistration(request) || request.kind === 'fenceBroker') return
+    const broker = brokers.get(request.brokerId)
+    if (broker === undefined) this.#sessions.forget(request.brokerId)
+    else this.#sessions.touch(broker)
   }
 
   async #committed(endOffset: Offset, epoch: Epoch, until: 'committed' | 'replayed' = 'replayed'): Promise<boolean> {
@@ -367,7 +363,8 @@ export class ActiveController {
     const { epoch, image } = state
     this.#state = state
     this.#grants = new Grants(state.endOffset + entries.length)
-    this.#sessions.begin()
+    this.#leaseEnds = this.#inheritLeases(state)
+    this.#sessions.begin(image.brokers.values())
     this.#scheduleBalancing()
     this.#comparisons.schedule()
     logger.info(
@@ -382,8 +379,17 @@ export class ActiveController {
     return state
   }
 
+  #inheritLeases({ epoch, image }: UncommittedState): LeaseEnds {
+    const { config } = this.#options
+    const times = leaseTimes(config['broker.session.timeout.ms'], config['broker.heartbeat.interval.ms'])
+    const predecessor = this.#predecessor?.epoch === epoch - 1 ? this.#predecessor.id : undefined
+    const takeover = { brokers: image.brokers.values(), predecessor, checkQuorumMs: checkQuorumMsOf(config) }
+    return new LeaseEnds(times, takeover, this.#deps.clock.monotonic())
+  }
+
   #statusChanged(): void {
-    const { role, epoch } = this.#deps.replica.status()
+    const { role, epoch, leader } = this.#deps.replica.status()
+    if (leader !== undefined && role !== 'leader') this.#predecessor = { id: leader.id, epoch }
     if (role !== 'leader' || (this.#state !== undefined && this.#state.epoch !== epoch)) this.#deactivate()
     // Broker sessions must start now, not with the first request.
     if (role === 'leader' && this.#state === undefined && !this.#closed)

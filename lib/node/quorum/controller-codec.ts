@@ -2,10 +2,11 @@
 import { assert } from '../../common/assert.ts'
 import { ApiError, type ErrorName } from '../../common/errors.ts'
 import type { Epoch, Millis, Offset } from '../../common/ids.ts'
-import { message, oneOf, optional, text, type Type, uint32, uint64 } from '../../common/message.ts'
+import { boxedList, message, oneOf, optional, sint32, text, type Type, uint32, uint64 } from '../../common/message.ts'
 import { itemErrorType } from '../controller/item-error.ts'
 import { controllerApis, type ControllerRequest, type ControllerResponses } from '../controller/requests.ts'
 import { MalformedMessageError, messageCodec } from '../rpc/message-codec.ts'
+import type { RunningLease } from '../liveness/lease-ends.ts'
 import type { History } from './fork-proof.ts'
 import { lineageEpochs } from './raft-codec.ts'
 import type { Steps } from '../../common/steps.ts'
@@ -20,7 +21,13 @@ export interface AddressedChange extends ClientChange {
 
 /** The outcome of a request at the node that received it. */
 export type RequestOutcome<K extends Kind = Kind> =
-  | { readonly kind: 'answered'; readonly response: ControllerResponses[K]; readonly endOffset: Offset }
+  | {
+      readonly kind: 'answered'
+      readonly response: ControllerResponses[K]
+      readonly endOffset: Offset
+      /** The leases that a revocation must outlast. Earlier releases omit them. */
+      readonly leases?: readonly RunningLease[] | undefined
+    }
   /** The whole request was rejected, based on the metadata below `endOffset`. */
   | { readonly kind: 'refused'; readonly error: ApiError; readonly endOffset: Offset }
   /** The node is not the addressed controller, and has ignored the request. It may be active in another `epoch`. */
@@ -96,10 +103,12 @@ const otherOutcome = {
 const otherOutcomeCodec = messageCodec(message(otherOutcome))
 const none = { endOffset: 0, refused: undefined, notActive: undefined, unknown: undefined }
 
+const leasesField = [1000, optional(boxedList(message({ brokerId: [1, sint32], leftMs: [2, uint64] })))] as const
+
 /** Creates the codec for the outcomes of one kind of request, including its response. */
 function makeOutcomeCodec(kind: Kind) {
   const { number, response } = controllerApis[kind]
-  return messageCodec(message({ ...otherOutcome, response: [number, optional<object>(response)] }))
+  return messageCodec(message({ ...otherOutcome, response: [number, optional<object>(response)], leases: leasesField }))
 }
 export const outcomeCodecs = new Map(requestKinds.map((kind) => [kind, makeOutcomeCodec(kind)]))
 
@@ -109,11 +118,15 @@ function outcomeCodec(kind: Kind | undefined) {
   return codec
 }
 
+function answeredFields({ endOffset, response, leases }: Extract<RequestOutcome, { kind: 'answered' }>) {
+  return { ...none, endOffset, response, leases }
+}
+
 /** Encodes the outcome of a request of `kind`. */
 export function encodeOutcome(kind: Kind | undefined, outcome: RequestOutcome): Uint8Array {
   switch (outcome.kind) {
     case 'answered':
-      return outcomeCodec(kind).encode({ ...none, endOffset: outcome.endOffset, response: outcome.response })
+      return outcomeCodec(kind).encode(answeredFields(outcome))
     case 'refused': {
       const { error, message: why } = outcome.error
       return otherOutcomeCodec.encode({ ...none, endOffset: outcome.endOffset, refused: { error, message: why } })
@@ -128,7 +141,7 @@ export function encodeOutcome(kind: Kind | undefined, outcome: RequestOutcome): 
 /** Like `encodeOutcome`, in steps. */
 export function* encodeOutcomeInSteps(kind: Kind, outcome: RequestOutcome): Steps<Uint8Array> {
   if (outcome.kind !== 'answered') return encodeOutcome(kind, outcome)
-  return yield* outcomeCodec(kind).encodeInSteps({ ...none, endOffset: outcome.endOffset, response: outcome.response })
+  return yield* outcomeCodec(kind).encodeInSteps(answeredFields(outcome))
 }
 
 /**
@@ -136,9 +149,10 @@ export function* encodeOutcomeInSteps(kind: Kind, outcome: RequestOutcome): Step
  * response to another kind of request.
  */
 export function decodeOutcome<K extends Kind>(kind: K, bytes: Uint8Array): RequestOutcome<K> {
-  const { endOffset, refused: why, notActive, unknown, response } = outcomeCodec(kind).decode(bytes)
+  const { endOffset, refused: why, notActive, unknown, response, leases } = outcomeCodec(kind).decode(bytes)
   // TypeScript cannot correlate a request kind with the type that its codec decodes.
-  if (response !== undefined) return { kind: 'answered', response: response as ControllerResponses[K], endOffset }
+  if (response !== undefined)
+    return { kind: 'answered', response: response as ControllerResponses[K], endOffset, ...(leases && { leases }) }
   if (why !== undefined) return { kind: 'refused', error: new ApiError(why.error, why.message), endOffset }
   if (notActive !== undefined) return { kind: 'notActive', ...(notActive.epoch > 0 && notActive) }
   if (unknown !== undefined) return { kind: 'unknown' }

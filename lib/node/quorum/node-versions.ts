@@ -1,5 +1,5 @@
 /**
- * Tracks which version of metadata entries each connected node can read. The version also indicates which features the
+ * Checks which version of metadata entries each connected node can read. The version also indicates which features the
  * node's release supports.
  */
 import { ApiError } from '../../common/errors.ts'
@@ -20,18 +20,12 @@ const firstWithTransactions = 3
 /** The metadata versions of the connected nodes. */
 export class NodeVersions {
   readonly #self: NodeId
-  readonly #peers = new Map<NodeId, PeerIdentity & { readonly metadataVersion: number }>()
+  readonly #peers: ReadonlyMap<NodeId, PeerIdentity>
 
-  constructor(self: NodeId) {
+  /** `peers` is the live map of the connected nodes. */
+  constructor(self: NodeId, peers: ReadonlyMap<NodeId, PeerIdentity>) {
     this.#self = self
-  }
-
-  connected(peer: PeerIdentity): void {
-    this.#peers.set(peer.nodeId, { ...peer, metadataVersion: peer.metadataVersion ?? baseVersion })
-  }
-
-  disconnected(nodeId: NodeId): void {
-    this.#peers.delete(nodeId)
+    this.#peers = peers
   }
 
   /**
@@ -47,11 +41,7 @@ export class NodeVersions {
       const message = `Node ${brokerId} runs a release that does not support ${feature}, which this cluster uses: upgrade it.`
       throw new ApiError('UNSUPPORTED_VERSION', message)
     }
-    if (
-      hasTransactions &&
-      (this.#peers.get(brokerId)?.metadataVersion ?? firstWithTransactions) < firstWithTransactions
-    )
-      reject('transactions')
+    if (hasTransactions && this.#readsLessThan(brokerId, firstWithTransactions)) reject('transactions')
     if (hasShareGroups({ features }) && this.#peers.get(brokerId)?.hasShareGroups === false) reject('share groups')
   }
 
@@ -62,11 +52,8 @@ export class NodeVersions {
   require(records: readonly MetadataRecord[], image: MetadataImage): void {
     const version = entryVersionOf(records)
     if (version > versionInUse(image))
-      this.#requireOfAll(
-        'ACLs, users and quotas',
-        'any of them can be stored',
-        image,
-        (id) => (this.#peers.get(id)?.metadataVersion ?? version) < version,
+      this.#requireOfAll('ACLs, users and quotas', 'any of them can be stored', image, (id) =>
+        this.#readsLessThan(id, version),
       )
     const enables = ({ name }: { readonly name: string }): boolean =>
       (image.features.get(name) ?? 0) === 0 &&
@@ -92,6 +79,11 @@ export class NodeVersions {
         image,
         (id) => this.#peers.get(id)?.hasShareGroups === false,
       )
+  }
+
+  #readsLessThan(nodeId: NodeId, version: number): boolean {
+    const peer = this.#peers.get(nodeId)
+    return peer !== undefined && (peer.metadataVersion ?? baseVersion) < version
   }
 
   /** A registered node that is not connected fails the check, because its release is unknown. */

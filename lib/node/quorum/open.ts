@@ -5,10 +5,12 @@ import type { Millis, Uuid } from '../../common/ids.ts'
 import { parseVoters } from '../../config/quorum-addresses.ts'
 import { type BrokerConfig, explicit, peerListenerOf } from '../../config/resolve.ts'
 import type { Introduction } from '../rpc/introduction.ts'
+import type { PeerIdentity } from '../rpc/types.ts'
+import { PeerView } from '../liveness/peer-view.ts'
 import { ActiveController } from './active-controller.ts'
 import { ClusterQuorum, type NodeQuorum } from './quorum.ts'
 import { openReplica } from './replica.ts'
-import type { ReplicaOptions, ReplicaDeps } from './replica-options.ts'
+import { checkQuorumMsOf, type ReplicaOptions, type ReplicaDeps } from './replica-options.ts'
 import type { VoterCheck } from './quorum-requests.ts'
 import { voterAddressProblem } from './voter-address.ts'
 import { VoterJoin, type VotingHistory } from './voter-join.ts'
@@ -46,7 +48,7 @@ export async function openQuorum(options: OpenOptions, deps: OpenDeps): Promise<
       times: {
         electionMs: config['controller.quorum.election.timeout.ms'],
         fetchTimeoutMs,
-        checkQuorumMs: fetchTimeoutMs * 1.5,
+        checkQuorumMs: checkQuorumMsOf(config),
         ...options.times,
       },
       maxFetchBytes: config['controller.quorum.fetch.max.bytes'],
@@ -58,12 +60,13 @@ export async function openQuorum(options: OpenOptions, deps: OpenDeps): Promise<
   )
   const checkVoter: VoterCheck = async (voter, timeoutMs) =>
     voterAddressProblem(voter, clusterId, await deps.askIntroduction(voter.address, timeoutMs))
-  const controller = new ActiveController({ nodeId: self.id, config }, { ...deps, replica, checkVoter })
+  const peerView = new PeerView<PeerIdentity>(config['broker.session.timeout.ms'])
+  const controller = new ActiveController({ nodeId: self.id, config }, { ...deps, replica, peerView, checkVoter })
   const requestTimeoutMs: Millis = config['controller.quorum.request.timeout.ms']
   const peerListener = peerListenerOf(config)
   const quorum = new ClusterQuorum(
     { nodeId: self.id, incarnationId: options.incarnationId, peerListener, requestTimeoutMs },
-    { replica, controller, peers, clock, turns: deps.turns, random, logger },
+    { replica, controller, peers, peerView, clock, turns: deps.turns, random, logger },
   )
   if (!isController) return quorum
   const join = new VoterJoin({ self, autoJoin: joinsVoters(options) }, quorum, deps)

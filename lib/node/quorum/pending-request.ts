@@ -6,6 +6,14 @@ import type { AddressedChange } from './controller-codec.ts'
 import { mayChangeMetadata } from './request-kinds.ts'
 import type { ChangeOrigin } from './types.ts'
 
+/**
+ * The time for which Kafka's brokers hold a change while there is no controller is one minute. This limit is slightly
+ * shorter, so that a client that waits for a minute, as librdkafka does, still learns the reason.
+ */
+const forwardingMs: Millis = 55_000
+/** The controller gives up this much earlier than the requesting node, so that its response still arrives in time. */
+const maxMarginMs: Millis = 200
+
 /** A request that has no response yet. */
 export interface PendingRequest<R extends ControllerRequest> {
   request: R
@@ -16,6 +24,8 @@ export interface PendingRequest<R extends ControllerRequest> {
   readonly origin: ChangeOrigin | undefined
   /** The highest epoch that a controller has named. A node that needs a detour does not learn it from Raft. */
   namedEpoch: Epoch
+  /** The request's own timeout, which limits each attempt at a controller. */
+  readonly timeoutMs: Millis
   readonly deadline: Millis
   readonly before: MetadataImage
   /** True if an earlier attempt may have taken effect. */
@@ -24,6 +34,20 @@ export interface PendingRequest<R extends ControllerRequest> {
   why: string | undefined
   /** True once a detour has the outcome. Another attempt could then undo later changes. */
   isFinished: boolean
+}
+
+/**
+ * Returns how long a request waits for a controller. Many clients do not retry a change, so it waits as on Kafka if
+ * this broker can see the client leave. Samsa's own client retries, and prefers to report the reason early.
+ */
+export function waitLimitOf(origin: ChangeOrigin | undefined, timeoutMs: Millis): Millis {
+  return origin?.isAbandoned !== undefined && origin.call === undefined ? Math.max(timeoutMs, forwardingMs) : timeoutMs
+}
+
+/** Returns the timeout of an attempt at the controller, if the whole request has `leftMs`. */
+export function controllerLimitOf({ timeoutMs }: PendingRequest<ControllerRequest>, leftMs: Millis): Millis {
+  const limitMs = Math.min(timeoutMs, leftMs)
+  return limitMs - Math.min(limitMs / 10, maxMarginMs)
 }
 
 /** Addresses a client's change to the newest known controller. Returns undefined for any other request. */

@@ -10,14 +10,14 @@ import type { ControllerRequest, ControllerResponse, QuorumView } from '../contr
 import type { MetadataImage } from '../metadata/image.ts'
 import type { RaftStatus } from '../../../raft/raft.ts'
 import { MalformedMessageError } from '../rpc/message-codec.ts'
-import { PeerError, type PeerHandlers, type Peers } from '../rpc/types.ts'
+import { type DisconnectCause, PeerError, type PeerHandlers, type PeerIdentity, type Peers } from '../rpc/types.ts'
 import type { ActiveController } from './active-controller.ts'
 import { decodeOutcome, encodeRequest, type RequestOutcome } from './controller-codec.ts'
 import { noMajority } from './no-majority.ts'
 import type { MetadataReplica } from './replica-types.ts'
 import { type Detour, Detours } from './detours.ts'
 import { peerAddressOf } from '../metadata/peer-address.ts'
-import { ExitProbes } from './exit-probes.ts'
+import type { PeerView } from '../liveness/peer-view.ts'
 import { IncomingRequests } from './incoming-requests.ts'
 import { mayHaveActed, outcomeOfRetry, requestForRetry, requestWithRetries } from './retried-requests.ts'
 import type { ChangeOrigin, Decided, HistoryEntry, LocalQuorumStatus, MetadataListener, Quorum } from './types.ts'
@@ -26,7 +26,7 @@ import { complete } from '../../common/steps.ts'
 import type { Turns } from '../../io/turns.ts'
 import { markReached } from '../../common/mark.ts'
 import { RepeatedRequests } from './repeated-requests.ts'
-import { addressOf, type PendingRequest } from './pending-request.ts'
+import { addressOf, controllerLimitOf, type PendingRequest, waitLimitOf } from './pending-request.ts'
 
 /** Options that are fixed at startup. */
 export interface QuorumOptions {
@@ -43,6 +43,7 @@ export interface QuorumDeps {
   readonly replica: MetadataReplica
   readonly controller: ActiveController
   readonly peers: Peers
+  readonly peerView: PeerView<PeerIdentity>
   readonly clock: Clock
   readonly turns: Turns
   readonly random: Random
@@ -53,6 +54,8 @@ export interface QuorumDeps {
 export interface NodeQuorum extends Quorum {
   /** Handlers of messages from the node's peers. */
   readonly handlers: PeerHandlers
+  /** The connections to the other nodes. The handlers keep the view up to date. */
+  readonly peerView: Pick<PeerView, 'peers' | 'lossOf'>
   readonly detours: Pick<Detours, 'sendAll'>
   /** The status of the local replica. */
   raftStatus(): RaftStatus
@@ -86,12 +89,8 @@ const maxBackoffMs: Millis = 250
 const shortReplayMs: Millis = 200
 /** How long a node with a stalled disk waits for the other nodes to elect a leader before it rejects requests. */
 const stallWaitMs: Millis = 2000
-/** The controller gives up this much earlier than the requesting node, so that its response still arrives in time. */
-const maxMarginMs: Millis = 200
 
 const clientWork = 'requests to the controller'
-
-const withMargin = (left: Millis): Millis => left - Math.min(left / 10, maxMarginMs)
 
 /** The outcome of one attempt. */
 type AttemptOutcome<R extends ControllerRequest> = RequestOutcome<R['kind']> | { readonly kind: 'notSent' }
@@ -99,15 +98,12 @@ type AttemptOutcome<R extends ControllerRequest> = RequestOutcome<R['kind']> | {
 /** The quorum of one node. */
 export class ClusterQuorum implements NodeQuorum {
   readonly handlers: PeerHandlers
+  readonly peerView: NodeQuorum['peerView']
   readonly detours = new Detours()
   readonly #options: QuorumOptions
   readonly #deps: QuorumDeps
   /** Callbacks that end pending waits when the quorum closes. */
   readonly #waits = new Set<() => void>()
-  /**
-   * The voters whose connections have closed or could not be opened. A voter that was never contacted is not included.
-   */
-  readonly #disconnected = new Set<NodeId>()
   readonly #repeated = new RepeatedRequests()
   #pendingRequests = 0
   #lastNumber = 0
@@ -116,9 +112,9 @@ export class ClusterQuorum implements NodeQuorum {
   constructor(options: QuorumOptions, deps: QuorumDeps) {
     this.#options = options
     this.#deps = deps
-    const { replica, controller } = deps
+    const { replica, peerView } = deps
+    this.peerView = peerView
     const incoming = new IncomingRequests(deps, this.#repeated)
-    const probes = new ExitProbes(deps.peers, (nodeId) => peerAddressOf(nodeId, options.peerListener, replica.image))
     this.handlers = {
       message: (from, service, payload) => {
         if (service === 'raft') replica.message(from, payload)
@@ -128,19 +124,10 @@ export class ClusterQuorum implements NodeQuorum {
         return Promise.reject(new Error(`no handler for requests to ${service}`))
       },
       connected: (peer) => {
-        this.#disconnected.delete(peer.nodeId)
-        probes.connected(peer.nodeId)
+        peerView.connected(peer)
         replica.connected(peer.nodeId)
-        controller.connected(peer)
       },
-      disconnected: (nodeId, _, cause) => {
-        if (replica.status().voters.some(({ id }) => id === nodeId)) this.#disconnected.add(nodeId)
-        replica.disconnected(nodeId)
-        controller.disconnected(nodeId)
-        if (probes.disconnected(nodeId, cause) !== 'exited') return
-        replica.exited(nodeId)
-        controller.exited(nodeId)
-      },
+      disconnected: (nodeId, _, cause) => this.#disconnected(nodeId, cause),
     }
   }
 
@@ -194,9 +181,14 @@ export class ClusterQuorum implements NodeQuorum {
   }
 
   status(): LocalQuorumStatus {
-    const { role, isVoter, highWatermark, logEndOffset, voters } = this.#deps.replica.status()
-    const isReachable = (id: NodeId): boolean =>
-      id === this.#options.nodeId || this.#deps.peers.isConnected(id) || !this.#disconnected.has(id)
+    const { replica, peerView, clock } = this.#deps
+    const { role, isVoter, highWatermark, logEndOffset, voters, leader } = replica.status()
+    // Only a follower stops dialling the voters. Any other node's next attempt may take longer than its evidence lasts.
+    const isFollowing = leader !== undefined && peerView.peers.has(leader.id)
+    const isReachable = (id: NodeId): boolean => {
+      const failure = peerView.failureOf(id, clock.monotonic())
+      return failure === 'none' || (failure === 'expired' && isFollowing)
+    }
     return {
       role: role === 'prospective' ? 'candidate' : role === 'follower' && !isVoter ? 'observer' : role,
       isVoter,
@@ -231,7 +223,7 @@ export class ClusterQuorum implements NodeQuorum {
       )
     this.#pendingRequests++
     try {
-      const deadline = this.#deps.clock.monotonic() + timeoutMs
+      const deadline = this.#deps.clock.monotonic() + waitLimitOf(origin, timeoutMs)
       const pending: PendingRequest<R> = {
         request,
         earlier: [],
@@ -240,6 +232,7 @@ export class ClusterQuorum implements NodeQuorum {
         number: request.kind === 'describeQuorum' ? undefined : ++this.#lastNumber,
         origin,
         namedEpoch: 0,
+        timeoutMs,
         deadline,
         before: this.image,
         mayHaveApplied: false,
@@ -273,6 +266,19 @@ export class ClusterQuorum implements NodeQuorum {
     for (const end of [...this.#waits]) end()
     this.#deps.controller.close()
     await this.#deps.replica.close()
+  }
+
+  #disconnected(nodeId: NodeId, cause: DisconnectCause): void {
+    const { replica, controller, peers, peerView, clock } = this.#deps
+    replica.disconnected(nodeId)
+    // Negative ids stand for bootstrap addresses whose node id is not known yet.
+    if (nodeId < 0) return
+    const registered = this.image.brokers.get(nodeId)?.incarnationId
+    const next = peerView.failed({ nodeId, isRefused: cause === 'portClosed', registered }, clock.monotonic())
+    controller.peerFailed()
+    if (next === 'exited') replica.exited(nodeId)
+    const address = next === 'probe' ? peerAddressOf(nodeId, this.#options.peerListener, this.image) : undefined
+    if (address !== undefined) peers.connect({ nodeId, address })
   }
 
   async #sendUntilAnswered<R extends ControllerRequest>(pending: PendingRequest<R>): Promise<Decided<R>> {
@@ -327,7 +333,13 @@ export class ClusterQuorum implements NodeQuorum {
 
   #encode(pending: PendingRequest<ControllerRequest>, leftMs: Millis): Uint8Array {
     const { recent } = this.#deps.replica.lineage
-    return encodeRequest(pending.request, withMargin(leftMs), pending.number, recent, addressOf(pending, this.epoch))
+    return encodeRequest(
+      pending.request,
+      controllerLimitOf(pending, leftMs),
+      pending.number,
+      recent,
+      addressOf(pending, this.epoch),
+    )
   }
 
   /** Whether a client's request must continue in a later turn. One commit may complete a thousand of them. */
@@ -379,7 +391,7 @@ export class ClusterQuorum implements NodeQuorum {
     const { request, deadline, number } = pending
     const left = deadline - this.#deps.clock.monotonic()
     const change = addressOf(pending, this.epoch)
-    const decide = () => this.#deps.controller.request(request, withMargin(left), change)
+    const decide = () => this.#deps.controller.request(request, controllerLimitOf(pending, left), change)
     // A detour may bring a copy of a change back to this node.
     const outcome = change === undefined ? decide() : this.#repeated.once(this.#options, number, decide)
     return this.#withTimeout(left, outcome as Promise<AttemptOutcome<R>>)
@@ -472,6 +484,6 @@ function responseOf<R extends ControllerRequest>(outcome: RequestOutcome): Decid
   if (outcome.kind === 'refused') throw outcome.error
   // TypeScript cannot correlate the kind of the request with the type of the response.
   return outcome.kind === 'answered'
-    ? { response: outcome.response as ControllerResponse<R>, endOffset: outcome.endOffset }
+    ? { response: outcome.response as ControllerResponse<R>, endOffset: outcome.endOffset, leases: outcome.leases }
     : undefined
 }

@@ -1,4 +1,5 @@
 /** Options of a replica of the metadata log, and their conversion from milliseconds to the ticks of raft/options.ts. */
+import type { BrokerConfig } from '../../config/resolve.ts'
 import type { EpochId } from '../../common/epoch-ids.ts'
 import type { Millis, Uuid } from '../../common/ids.ts'
 import type { Clock, Logger, Random } from '../../common/deps.ts'
@@ -128,4 +129,9 @@ export function raftOptions(times: ReplicaTimes, bootstrapCount: number): RaftOp
     maxFetchEntries,
     bootstrap: Array.from({ length: bootstrapCount }, (_, i) => -2 - i),
   }
+}
+
+/** Returns the time after which a leader without a majority resigns, as in Kafka. */
+export function checkQuorumMsOf(config: BrokerConfig): Millis {
+  return config['controller.quorum.fetch.timeout.ms'] * 1.5
 }

@@ -1,23 +1,20 @@
-/**
- * Expires broker sessions while the controller is active. It tracks lost connections at all times, because any
- * controller may become active.
- */
-import type { BrokerEpoch, NodeId, Uuid } from '../../common/ids.ts'
+/** Expires broker sessions while the controller is active. */
+import type { NodeId } from '../../common/ids.ts'
 import type { Clock, Timer } from '../../common/deps.ts'
 import {
+  BrokerSessions,
   type ExpiredSession,
   type SessionLimits,
-  BrokerSessions,
+  type SessionPeers,
   type SessionState,
-} from '../controller/broker-sessions.ts'
+} from '../liveness/broker-sessions.ts'
 import type { BrokerImage } from '../metadata/image.ts'
 
 /** Dependencies of the session monitor. */
 export interface SessionDeps {
   /** The running clock, so that a pause of the controller expires no session. */
   readonly clock: Clock
-  /** Returns the brokers, with all decisions applied. */
-  readonly brokers: () => Iterable<BrokerImage>
+  readonly peerView: SessionPeers
   /** Called when a session has expired. */
   readonly fence: (session: ExpiredSession) => void
 }
@@ -26,10 +23,6 @@ export interface SessionDeps {
 export class SessionMonitor {
   readonly #limits: SessionLimits
   readonly #deps: SessionDeps
-  /** Nodes whose last connection has closed. */
-  readonly #gone = new Set<NodeId>()
-  /** The nodes among them that are known to have exited. */
-  readonly #exited = new Set<NodeId>()
   #sessions: BrokerSessions | undefined
   #timer: Timer | undefined
 
@@ -38,13 +31,11 @@ export class SessionMonitor {
     this.#deps = deps
   }
 
-  /** Starts a new session for each broker. The sessions of disconnected brokers expire after the grace period. */
-  begin(): void {
-    const now = this.#deps.clock.monotonic()
-    this.#sessions = new BrokerSessions(this.#limits, this.#deps.brokers(), now)
-    for (const nodeId of this.#gone) this.#sessions.disconnected(nodeId, now)
-    for (const nodeId of this.#exited) this.#sessions.exited(nodeId)
-    this.#schedule()
+  /** Starts a new session for each broker. */
+  begin(brokers: Iterable<BrokerImage>): void {
+    const { clock, peerView } = this.#deps
+    this.#sessions = new BrokerSessions(this.#limits, peerView, brokers, clock.monotonic())
+    this.schedule()
   }
 
   /** Discards all sessions when the controller becomes inactive. */
@@ -54,14 +45,14 @@ export class SessionMonitor {
   }
 
   /** Renews a session after a registration or a heartbeat. */
-  touch(brokerId: NodeId, brokerEpoch: BrokerEpoch): void {
-    this.#sessions?.touch(brokerId, brokerEpoch, this.#deps.clock.monotonic())
+  touch(broker: BrokerImage): void {
+    this.#sessions?.touch(broker, this.#deps.clock.monotonic())
   }
 
   /** See `BrokerSessions.suspect`. */
   suspect(brokerId: NodeId): void {
     this.#sessions?.suspect(brokerId)
-    this.#schedule()
+    this.schedule()
   }
 
   /** Removes the session of an unregistered broker. */
@@ -71,44 +62,21 @@ export class SessionMonitor {
 
   /** The state of the broker's session. */
   state(broker: BrokerImage): SessionState {
-    return this.#sessions?.state(broker) ?? 'expired'
+    return this.#sessions?.state(broker, this.#deps.clock.monotonic()) ?? 'expired'
   }
 
-  /** Called when a node has connected. */
-  connected(nodeId: NodeId, incarnationId: Uuid): void {
-    this.#gone.delete(nodeId)
-    this.#exited.delete(nodeId)
-    this.#sessions?.connected(nodeId, incarnationId)
-  }
-
-  /** Called when the last connection to a node has closed, or connecting to it failed. */
-  disconnected(nodeId: NodeId): void {
-    // Negative ids stand for bootstrap addresses whose node id is not known yet.
-    if (nodeId < 0) return
-    this.#gone.add(nodeId)
-    this.#sessions?.disconnected(nodeId, this.#deps.clock.monotonic())
-    this.#schedule()
-  }
-
-  /** Ends the grace period of a disconnected node. */
-  exited(nodeId: NodeId): void {
-    this.#exited.add(nodeId)
-    this.#sessions?.exited(nodeId)
-    this.#schedule()
-  }
-
-  /** Schedules the next check for the earliest time at which a session can expire. */
-  #schedule(): void {
+  /** Schedules the next check for the earliest time at which a session can expire. New evidence needs a call. */
+  schedule(): void {
     this.#timer?.cancel()
     if (this.#sessions === undefined) return
     const { clock } = this.#deps
     const now = clock.monotonic()
-    const deadline = Math.max(now, Math.min(this.#sessions.deadline() ?? Infinity, now + this.#limits.timeoutMs))
+    const deadline = Math.max(now, Math.min(this.#sessions.deadline(now) ?? Infinity, now + this.#limits.timeoutMs))
     this.#timer = clock.after(deadline - now, () => this.#check())
   }
 
   #check(): void {
     for (const session of this.#sessions?.expired(this.#deps.clock.monotonic()) ?? []) this.#deps.fence(session)
-    this.#schedule()
+    this.schedule()
   }
 }

@@ -1,6 +1,7 @@
 /** The interface of the metadata quorum for the rest of a node. */
 import type { Epoch, Millis, NodeId, Offset, Timestamp } from '../../common/ids.ts'
 import type { ControllerRequest, ControllerResponse } from '../controller/requests.ts'
+import type { RunningLease } from '../liveness/lease-ends.ts'
 import type { MetadataDelta, MetadataImage } from '../metadata/image.ts'
 import type { MetadataRecord, MetadataVoter } from '../metadata/records.ts'
 import type { ClientChange } from '../controller/client-changes.ts'
@@ -22,11 +23,13 @@ export type MetadataListener = (delta: MetadataDelta, image: MetadataImage) => u
 export interface Decided<R extends ControllerRequest> {
   readonly response: ControllerResponse<R>
   readonly endOffset: Offset
+  /** See `RequestOutcome`. */
+  readonly leases?: readonly RunningLease[] | undefined
 }
 
 /** The client that waits for a change. */
 export interface ChangeOrigin extends ClientChange {
-  /** Whether the client has left, and this broker has been without a lease. No further attempt is made then. */
+  /** Whether the client has left, and its change is stale. No further attempt is made then. */
   readonly isAbandoned?: (() => boolean) | undefined
 }
 
@@ -36,7 +39,7 @@ export interface LocalQuorumStatus {
   readonly isVoter: boolean
   readonly highWatermark: Offset
   readonly logEndOffset: Offset
-  /** The current voters. A voter that this node has not tried to connect to yet is considered reachable. */
+  /** The current voters. A voter counts as reachable unless this node has evidence against it. */
   readonly voters: readonly (MetadataVoter & { readonly reachable: boolean })[]
 }
 
@@ -49,8 +52,9 @@ export interface Quorum {
   readonly epoch: Epoch
   /**
    * Sends a request to the active controller, and retries it after a failover until `timeoutMs` has passed. The default
-   * timeout is `controller.quorum.request.timeout.ms`. Resolves when the change is committed and replayed on this node,
-   * so that the caller sees its effect. Throws an ApiError with one of these errors:
+   * timeout is `controller.quorum.request.timeout.ms`, and a client's change may wait longer (`waitLimitOf`). Resolves
+   * when the change is committed and replayed on this node, so that the caller sees its effect. Throws an ApiError with
+   * one of these errors:
    * - NOT_CONTROLLER: nothing was changed. The message lists the unreachable voters if they are the reason.
    * - REQUEST_TIMED_OUT: the change may or may not take effect.
    * - The error with which the controller rejected the request.

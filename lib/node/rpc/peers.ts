@@ -183,10 +183,6 @@ class PeerConnections implements PeerNode, LinkOwner {
     if (this.#canReach(to)) this.#link(to.nodeId).connect(to.address)
   }
 
-  isConnected(nodeId: NodeId): boolean {
-    return (this.#links.get(this.#realIds.get(nodeId) ?? nodeId)?.connections.length ?? 0) > 0
-  }
-
   async stop(graceMs: Millis): Promise<void> {
     if (this.#stopped) return
     this.#close()

@@ -119,7 +119,7 @@ export class LocalNodeView implements LocalNode {
       return quorum.leader === undefined ? 'There is no active controller.' : undefined
     if (isServing !== true || lease === undefined) return 'The broker is starting or stopping.'
     // A load balancer must keep sending clients to a broker that serves them while the controller is down.
-    const isCutOff = lease.isSessionExpired && broker?.leadership.isFollowed !== true
+    const isCutOff = lease.isExpired && broker?.leadership.isFollowed !== true
     if (isCutOff || quorum.image.brokers.get(this.nodeId)?.fenced !== false)
       return 'The broker has no contact with the active controller.'
     return undefined

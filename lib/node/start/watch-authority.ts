@@ -3,8 +3,8 @@ import { assert } from '../../common/assert.ts'
 import type { Millis, NodeId, Offset } from '../../common/ids.ts'
 import type { NodeBroker } from '../broker/broker.ts'
 import { pingBroker } from '../broker/leadership/follower-polls.ts'
-import type { Testimony } from '../lease/authority.ts'
-import { leaseTimes } from '../lease/times.ts'
+import type { PeerReport } from '../liveness/authority.ts'
+import { leaseTimes } from '../liveness/times.ts'
 import { replacedLeaders } from '../metadata/replaced-leaders.ts'
 import { noMajority } from '../quorum/no-majority.ts'
 import type { Payload } from '../rpc/types.ts'
@@ -24,7 +24,7 @@ const disconnectDelayMs: Millis = 100
 
 /** Creates the broker's lease. */
 export function watchLease(context: BrokerContext, heartbeatSoon: () => void): LeaseWatch {
-  const { config, settings, quorum, peers, clock, runningClock, logger } = context
+  const { config, settings, quorum, clock, runningClock, logger } = context
   const { nodeId } = settings
   const askNode = askService(context, 'leadership')
   return new LeaseWatch(leaseTimes(config['broker.session.timeout.ms'], config['broker.heartbeat.interval.ms']), {
@@ -47,7 +47,7 @@ export function watchLease(context: BrokerContext, heartbeatSoon: () => void): L
         received: Math.max(highWatermark, quorum.image.endOffset),
         applied: quorum.appliedEndOffset,
         peers: [...quorum.image.brokers.values()].flatMap(({ brokerId, fenced }) =>
-          brokerId !== nodeId && !fenced && peers.isConnected(brokerId) ? brokerId : [],
+          brokerId !== nodeId && !fenced && quorum.peerView.peers.has(brokerId) ? brokerId : [],
         ),
         mayHaveQuorum: noMajority(voters) === undefined,
         disk: hasSlowDisk(context) ? 'slow' : 'good',
@@ -61,7 +61,7 @@ function hasSlowDisk({ view }: BrokerContext): boolean {
 }
 
 /** Returns a function that builds this broker's response to a peer whose heartbeat is overdue. */
-export function testimonies(context: BrokerContext, lease: LeaseWatch): (asking: NodeId) => Testimony {
+export function peerReports(context: BrokerContext, lease: LeaseWatch): (asking: NodeId) => PeerReport {
   const replacedEnds = new Map<NodeId, Offset>()
   onLeadersReplaced(context, (replaced, endOffset) => replaced.forEach((id) => replacedEnds.set(id, endOffset)))
   const deletedEnds = new Map<NodeId, Offset>()

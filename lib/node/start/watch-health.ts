@@ -24,7 +24,7 @@ export function watchHealth(
   onResponse: (response: PingResponse, sentAt: Millis) => void,
 ): HealthMonitor {
   const askNode = askService(context, 'leadership')
-  const { config, settings, quorum, peers, store, clock, runningClock, logger, faults, shutdown } = context
+  const { config, settings, quorum, store, clock, runningClock, logger, faults, shutdown } = context
   const health = new HealthMonitor(
     {
       nodeId: settings.nodeId,
@@ -36,7 +36,7 @@ export function watchHealth(
       realClock: clock,
       logger,
       image: () => quorum.image,
-      isConnected: (nodeId) => peers.isConnected(nodeId),
+      isConnected: (nodeId) => quorum.peerView.peers.has(nodeId),
       isOverloaded: () =>
         context.turns.hasBacklog && Object.values(context.budget.pools).some(({ hasRoom }) => !hasRoom),
       async ping(...request) {

@@ -133,7 +133,7 @@ export class World implements MemoryNetwork {
           if (this.#cuts.has(`${id}>${to}`)) throw new Error('cut')
           return this.brokers.get(to).respondToPoll(payload)
         },
-        session: sessionOf(this.sessionsOver, id),
+        lease: leaseOf(this.sessionsOver, id),
         createReplicator: (findReplica) => {
           const replicator = new MemoryReplicator(id, brokerEpoch, findReplica, this)
           this.replicators.set(id, replicator)
@@ -469,8 +469,8 @@ export function settled(): Promise<void> {
   return turns(20)
 }
 
-const sessionOf = (expired: ReadonlySet<NodeId>, id: NodeId) => ({
-  get isSessionExpired() {
+const leaseOf = (expired: ReadonlySet<NodeId>, id: NodeId) => ({
+  get isExpired() {
     return expired.has(id)
   },
 })

@@ -8,7 +8,7 @@ import { ApiError } from '../../../lib/common/errors.ts'
 import type { ControllerRequest } from '../../../lib/node/controller/requests.ts'
 import { emptyImage } from '../../../lib/node/metadata/image.ts'
 import { BrokerRegistration } from '../../../lib/node/membership/broker-registration.ts'
-import { leaseTimes } from '../../../lib/node/lease/times.ts'
+import { leaseTimes } from '../../../lib/node/liveness/times.ts'
 import { LeaseWatch } from '../../../lib/node/membership/lease-watch.ts'
 import { silentLogger } from '../../../lib/node/start/process/logger.ts'
 import type { Quorum } from '../../../lib/node/quorum/types.ts'
@@ -178,16 +178,16 @@ t.test(
 
 t.test('session expiry is detected from the clock, before the timer fires', async (t) => {
   const { broker, controller, clock, contactLost, advance, start } = testBroker()
-  t.equal(broker.lease.isSessionExpired, false, 'no session yet')
+  t.equal(broker.lease.isExpired, false, 'no session yet')
   await start()
   controller.answers = false
   await advance(600)
-  t.equal(broker.lease.isSessionExpired, false)
+  t.equal(broker.lease.isExpired, false)
   clock.suspend(10_000)
-  t.strictSame([contactLost, broker.lease.isSessionExpired], [[], true])
+  t.strictSame([contactLost, broker.lease.isExpired], [[], true])
   controller.answers = true
   await advance(4000)
-  t.equal(broker.lease.isSessionExpired, false)
+  t.equal(broker.lease.isExpired, false)
   broker.stop()
 })
 
@@ -254,9 +254,9 @@ t.test('after a pause, only the controller of another node renews the lease imme
     await start()
     clock.advance(5000)
     await advance(700)
-    t.equal(broker.lease.isSessionExpired, controllerId === 1)
+    t.equal(broker.lease.isExpired, controllerId === 1)
     await advance(1000)
-    t.equal(broker.lease.isSessionExpired, false)
+    t.equal(broker.lease.isExpired, false)
     broker.stop()
   }
 })

@@ -3,7 +3,7 @@ import { setImmediate as settle } from 'node:timers/promises'
 import t from 'tap'
 import { ChangeBarrier } from '../../../lib/node/membership/change-barrier.ts'
 
-function barrierWith({ leaseMs = 2000, goneAt = Infinity } = {}) {
+function barrierWith({ leases, broker = { fenced: false } } = {}) {
   const [timers, confirmations, warnings, returnedAt] = [new Set(), [], [], {}]
   let [now, endOffset] = [0, 0]
   const after = (delayMs, run) => {
@@ -11,12 +11,12 @@ function barrierWith({ leaseMs = 2000, goneAt = Infinity } = {}) {
     timers.add(timer)
     return timer
   }
-  const quorum = new ChangeBarrier({
+  const barrier = new ChangeBarrier({
     nodeId: 1,
-    leaseMs,
+    leaseMs: 2000,
     quorum: {
-      image: { endOffset: 100, brokers: new Map([[2, { brokerId: 2, fenced: false }]]) },
-      decide: async () => ({ endOffset: ++endOffset }),
+      image: { endOffset: 100, brokers: new Map([[2, { brokerId: 2, ...broker }]]) },
+      decide: async () => ({ endOffset: ++endOffset, leases }),
       whenApplied: async () => undefined,
     },
     clock: { monotonic: () => now, after },
@@ -24,12 +24,17 @@ function barrierWith({ leaseMs = 2000, goneAt = Infinity } = {}) {
     logger: { warn: (_, message) => warnings.push(message) },
     askNode: (_, wanted) => new Promise((resolve) => confirmations.push(() => resolve(wanted))),
     isSlow: () => false,
-    mayServe: () => now < goneAt,
-  }).forHandlers()
+  })
+  const quorum = barrier.forHandlers()
   return {
     returnedAt,
     warnings,
-    begin: (kind) => void quorum.request({ kind }, 5000).then(() => (returnedAt[kind] = now)),
+    close: () => barrier.close(),
+    begin: (kind) =>
+      void quorum.request({ kind }, 5000).then(
+        () => (returnedAt[kind] = now),
+        ({ error }) => (returnedAt[kind] = error),
+      ),
     confirm: () => confirmations.shift()?.(),
     async runUntil(endMs) {
       for (await settle(); now < endMs; await settle()) {
@@ -50,18 +55,44 @@ t.test('overlapping changes each wait for a confirmation that covers them', asyn
   t.strictSame(returnedAt, { createTopics: 200, alterConfigs: 300 })
 })
 
-t.test('a revocation waits for a silent broker until its lease ends, or reports that it has not', async (t) => {
-  const cases = [
-    [{}, { at: 2000, isReported: false }],
-    [{ goneAt: 1500 }, { at: 1500, isReported: false }],
-    [{ leaseMs: 30_000 }, { at: 2500, isReported: true }],
-  ]
+const fenced = { fenced: true, isShuttingDown: false }
+const leaseOf = (leftMs) => [{ brokerId: 2, leftMs }]
+
+t.test('a revocation waits for an unconfirmed broker until its lease ends, even if it is fenced', async (t) => {
+  const cases = {
+    unfenced: [{ leases: leaseOf(2000) }, { at: 2000, isReported: false }],
+    fenced: [
+      { leases: leaseOf(1500), broker: fenced },
+      { at: 1500, isReported: false },
+    ],
+    'lease has ended': [
+      { leases: [], broker: fenced },
+      { at: 0, isReported: false },
+    ],
+    'lease outlasts the clients': [{ leases: leaseOf(30_000) }, { at: 20_000, isReported: true }],
+    'earlier controller': [{ broker: fenced }, { at: 2000, isReported: false }],
+    'earlier controller, shut down': [{ broker: { ...fenced, isShuttingDown: true } }, { at: 0, isReported: false }],
+  }
   for (const kind of ['deleteTopics', 'createAcls', 'deleteAcls', 'alterCredentials'])
-    for (const [options, expected] of cases) {
+    for (const [name, [options, expected]] of Object.entries(cases)) {
       const { begin, runUntil, returnedAt, warnings } = barrierWith(options)
       begin(kind)
-      await runUntil(3000)
+      await runUntil(21_000)
       const isReported = warnings.some((text) => text.includes('until their leases end'))
-      t.strictSame({ at: returnedAt[kind], isReported }, expected, `${kind} ${JSON.stringify(options)}`)
+      t.strictSame({ at: returnedAt[kind], isReported }, expected, `${kind}: ${name}`)
     }
+})
+
+t.test('a revocation returns when a fenced broker confirms it, and fails if its own broker stops first', async (t) => {
+  for (const [end, expected] of [
+    ['confirm', 600],
+    ['close', 'REQUEST_TIMED_OUT'],
+  ]) {
+    const barrier = barrierWith({ leases: leaseOf(2000), broker: fenced })
+    barrier.begin('deleteAcls')
+    await barrier.runUntil(500)
+    barrier[end]()
+    await barrier.runUntil(3000)
+    t.strictSame(barrier.returnedAt, { deleteAcls: expected })
+  }
 })

@@ -3,6 +3,7 @@
  * longer.
  */
 import t from 'tap'
+import { PeerView } from '../../../lib/node/liveness/peer-view.ts'
 import { type BrokerImage, emptyImage, type MetadataImage } from '../../../lib/node/metadata/image.ts'
 import { SuspectBrokers } from '../../../lib/node/membership/suspect-brokers.ts'
 import { SimulatedClock } from '../../support/clock.ts'
@@ -19,11 +20,29 @@ function imageWith(fenced: Readonly<Record<number, boolean>>): MetadataImage {
   return { ...emptyImage, brokers: new Map(Object.keys(fenced).map((id) => [Number(id), broker(Number(id))])) }
 }
 
+/** Returns suspects whose view is updated first, as the peer router does. */
+function watching(clock, image) {
+  const view = new PeerView(2000)
+  const suspects = new SuspectBrokers(clock, view, image)
+  const { connected, disconnected } = SuspectBrokers.prototype
+  const { incarnationId } = healthyBroker
+  return Object.assign(suspects, {
+    connected(nodeId) {
+      view.connected({ nodeId, incarnationId })
+      connected.call(suspects, nodeId)
+    },
+    disconnected(nodeId) {
+      view.failed({ nodeId, isRefused: false, registered: incarnationId }, clock.monotonic())
+      disconnected.call(suspects, nodeId)
+    },
+  })
+}
+
 /** Broker 1 of three, connected to the others. */
 function suspectBrokers() {
   const clock = new SimulatedClock()
   const image = imageWith({ 1: false, 2: false, 3: false })
-  const suspects = new SuspectBrokers(clock, image)
+  const suspects = watching(clock, image)
   suspects.connected(2)
   suspects.connected(3)
   return { clock, suspects, image }
@@ -111,7 +130,7 @@ t.test('a broker that is fenced while it is still connected is treated as hung f
   ]
   for (const end of ends) {
     const clock = new SimulatedClock()
-    const suspects = new SuspectBrokers(clock, imageWith({ 1: false, 2: false }))
+    const suspects = watching(clock, imageWith({ 1: false, 2: false }))
     suspects.connected(2)
     t.strictSame([...suspects.stillListed(0)], [])
     suspects.apply(imageWith({ 1: false, 2: true }))
@@ -124,11 +143,11 @@ t.test('a broker that is fenced while it is still connected is treated as hung f
 })
 
 t.test('a broker that disconnects or completes a controlled shutdown is not considered hung', async (t) => {
-  const dead = new SuspectBrokers(new SimulatedClock(), imageWith({ 1: false, 2: false }))
+  const dead = watching(new SimulatedClock(), imageWith({ 1: false, 2: false }))
   dead.apply(imageWith({ 1: false, 2: true }))
   t.strictSame([...dead.stillListed(0)], [])
   const stopping = imageWith({ 1: false, 2: false })
-  const suspects = new SuspectBrokers(new SimulatedClock(), stopping)
+  const suspects = watching(new SimulatedClock(), stopping)
   suspects.connected(2)
   const two = stopping.brokers.get(2)
   if (two === undefined) throw new Error('no broker 2')

@@ -4,6 +4,7 @@ import { setImmediate as turn } from 'node:timers/promises'
 import t from 'tap'
 import { configOf } from '../../../lib/config/resolve.ts'
 import { initialFeatures } from '../../../lib/node/controller/features.ts'
+import { PeerView } from '../../../lib/node/liveness/peer-view.ts'
 import { emptyImage } from '../../../lib/node/metadata/image.ts'
 import { ActiveController } from '../../../lib/node/quorum/active-controller.ts'
 import { LogComparisons } from '../../../lib/node/quorum/log-comparisons.ts'
@@ -53,9 +54,10 @@ const registration = (brokerId, incarnationId = 'new') => ({
 async function start({ image = threeBrokers().image, status = {}, budgetMs = 10, ...behavior } = {}) {
   const [clock, logger] = [new SimulatedClock(), recordingLogger()]
   const replica = Object.assign(new FakeReplica(status, image), behavior)
+  const peerView = new PeerView(config['broker.session.timeout.ms'])
   const controller = new ActiveController(
     { nodeId: 1, config },
-    { replica, clock, turns: new Turns(clock, budgetMs), logger, random: new CountingRandom() },
+    { replica, peerView, clock, turns: new Turns(clock, budgetMs), logger, random: new CountingRandom() },
   )
   await turn()
   const send = async (request) => {
@@ -68,6 +70,11 @@ async function start({ image = threeBrokers().image, status = {}, budgetMs = 10,
     replica,
     controller,
     send,
+    connect: (identity) => peerView.connected(identity),
+    disconnect(nodeId) {
+      peerView.failed({ nodeId, isRefused: false, registered: peer(nodeId).incarnationId }, clock.monotonic())
+      controller.peerFailed()
+    },
     /** Returns the error of a request, or else the kind of its outcome. */
     outcomeOf: (request) => send(request).then(({ result }) => result.error?.error ?? result.kind ?? result),
     takeLines: () => logger.lines.splice(0),
@@ -105,7 +112,7 @@ t.test('a controller that does not lead, or is closed, rejects requests and has 
     const node = await start({ status: end === 'neverLed' ? { role: 'follower', isActive: false } : {} })
     ends[end](node)
     deepStrictEqual(node.clock.timers, 0)
-    node.controller.disconnected(2)
+    node.disconnect(2)
     deepStrictEqual(node.clock.timers, 0)
     for (const request of [create('a'), heartbeat(2), { kind: 'describeQuorum' }])
       deepStrictEqual((await node.send(request)).result, notActive)
@@ -263,21 +270,21 @@ t.test('changes of brokers are logged, and a session starts with the registratio
 })
 
 t.test('a broker is fenced if it does not reconnect within the grace period', async (t) => {
-  const { clock, controller, takeLines } = await start({ commitsAtOnce: true })
+  const { clock, connect, disconnect, takeLines } = await start({ commitsAtOnce: true })
   takeLines()
-  for (const id of [2, 3]) controller.disconnected(id)
+  for (const id of [2, 3]) disconnect(id)
   await clock.pass(999)
-  controller.connected(peer(3))
+  connect(peer(3))
   t.strictSame(takeLines(), [])
   await clock.pass(1)
   t.strictSame(takeLines(), [['broker fenced', { brokerId: 2, brokerEpoch: 1, reason: 'connectionLost' }]])
 })
 
 t.test('no timer is spent on the session of an unregistered broker', async (t) => {
-  const { clock, controller, outcomeOf } = await start({ commitsAtOnce: true })
+  const { clock, disconnect, outcomeOf } = await start({ commitsAtOnce: true })
   await outcomeOf({ kind: 'unregisterBroker', brokerId: 2 })
   await clock.pass(2000)
-  controller.disconnected(2)
+  disconnect(2)
   await clock.step()
   t.equal(clock.monotonic(), 10_000, 'the next timer balances leaders')
 })
@@ -291,10 +298,10 @@ t.test('a bug in background work is logged', async (t) => {
     logComparison: { image: leaderless().image, withinMs: 1000, lines: [bugLine] },
   }
   await checkCases(t, cases, async ({ image, disconnects, withinMs, lines }) => {
-    const { replica, controller, clock, takeLines } = await start({ image })
+    const { replica, disconnect, clock, takeLines } = await start({ image })
     takeLines()
     replica.committed = () => Promise.reject(bug)
-    if (disconnects) controller.disconnected(2)
+    if (disconnects) disconnect(2)
     await clock.pass(withinMs)
     deepStrictEqual(takeLines().slice(0, 1), lines)
   })
@@ -311,18 +318,18 @@ t.test('a broker of an earlier release may not register or be unfenced, but may 
     { request: { kind: 'unregisterBroker', brokerId: 2 }, isChecked: false },
   ]
   await checkCombinations(t, { row: cases, isConnected: booleans }, async ({ row, isConnected }) => {
-    const { controller, outcomeOf } = await start({ image: cluster.image, commitsAtOnce: true })
-    controller.connected(peer(2, { metadataVersion: 2 }))
-    if (!isConnected) controller.disconnected(2)
+    const { connect, disconnect, outcomeOf } = await start({ image: cluster.image, commitsAtOnce: true })
+    connect(peer(2, { metadataVersion: 2 }))
+    if (!isConnected) disconnect(2)
     deepStrictEqual(await outcomeOf(row.request), row.isChecked && isConnected ? 'UNSUPPORTED_VERSION' : 'answered')
   })
 })
 
 t.test('records of a new version are not written until all nodes can read them', async (t) => {
-  const { controller, outcomeOf } = await start({ commitsAtOnce: true })
+  const { connect, outcomeOf } = await start({ commitsAtOnce: true })
   const request = { kind: 'alterQuotas', changes: [{ entity: { user: 'u' }, key: 'producer_byte_rate', value: 1 }] }
   t.equal(await outcomeOf(request), 'UNSUPPORTED_VERSION')
-  for (const id of [2, 3]) controller.connected(peer(id, { metadataVersion: 3 }))
+  for (const id of [2, 3]) connect(peer(id, { metadataVersion: 3 }))
   t.equal(await outcomeOf(request), 'answered')
 })
 
@@ -404,15 +411,6 @@ t.test('logs are compared repeatedly while that is pending, and obsolete reports
     comparisons.schedule()
     await clock.until('the comparisons to resume', () => times.length === 3, 1000)
   })
-})
-
-t.test('a failed connection to a bootstrap address does not reschedule the session check', async (t) => {
-  const { clock, controller } = await start()
-  const started = t.capture(clock, 'after', clock.after)
-  controller.disconnected(-2)
-  t.equal(started().length, 0)
-  controller.disconnected(0)
-  t.not(started().length, 0, 'node 0 may be a broker')
 })
 
 /** Starts a controller whose decisions take one turn of the event loop for each step, and 100 partitions. */

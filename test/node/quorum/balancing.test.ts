@@ -3,6 +3,7 @@ import { deepStrictEqual } from 'node:assert'
 import t from 'tap'
 import { type BrokerConfigName, brokerConfigs } from '../../../lib/config/broker-configs.ts'
 import type { PartitionImage } from '../../../lib/node/metadata/image.ts'
+import { PeerView } from '../../../lib/node/liveness/peer-view.ts'
 import { SessionMonitor } from '../../../lib/node/quorum/session-monitor.ts'
 import { SimulatedClock } from '../../support/clock.ts'
 import { checkCombinations } from '../../support/combinations.ts'
@@ -99,14 +100,22 @@ t.test('a broker is fenced when its session expires, not counting a suspension o
   await checkCombinations(t, { events: Object.keys(fencedAt) }, async ({ events }) => {
     const [timers, fenced] = [new SimulatedClock(), []]
     const clock = new RunningClock(timers)
-    const deps = {
-      clock,
-      brokers: () => [{ brokerId: 0, brokerEpoch: 7 }],
-      fence: () => fenced.push(clock.monotonic()),
+    const [peerView, broker] = [new PeerView(1000), { brokerId: 0, nodeId: 0, brokerEpoch: 7, incarnationId: 'first' }]
+    const fence = () => fenced.push(clock.monotonic())
+    const monitor = new SessionMonitor({ timeoutMs: 1000, graceMs: 100 }, { clock, peerView, fence })
+    const actions = {
+      begin: () => monitor.begin([broker]),
+      touch: () => monitor.touch(broker),
+      forget: () => monitor.forget(0),
+      end: () => monitor.end(),
+      connected: () => peerView.connected(broker),
+      disconnected() {
+        peerView.failed({ nodeId: 0, registered: 'first' }, clock.monotonic())
+        monitor.schedule()
+      },
     }
-    const monitor = new SessionMonitor({ timeoutMs: 1000, graceMs: 100 }, deps)
     for (const event of events.split(' ')) {
-      if (event in monitor) monitor[event](0, 7)
+      if (event in actions) actions[event]()
       else timers.suspend(Number(event))
       await timers.pass(10)
     }

@@ -1,5 +1,6 @@
 /** The quorum of one node, with a fake replica, a fake controller and a fake network. */
 import { Turns } from '../../../lib/io/turns.ts'
+import { PeerView } from '../../../lib/node/liveness/peer-view.ts'
 import { decodeRequest, encodeOutcome } from '../../../lib/node/quorum/controller-codec.ts'
 import { ClusterQuorum } from '../../../lib/node/quorum/quorum.ts'
 import { SimulatedClock } from '../../support/clock.ts'
@@ -25,7 +26,7 @@ export function quorumOf(status, decide = async () => answered) {
     Object.fromEntries(names.map((name) => [name, (...values) => void (told[owner][name] = values)]))
   Object.assign(replica, listeners('replica', 'message', 'connected', 'disconnected', 'close'))
   const controller = {
-    ...listeners('controller', 'connected', 'disconnected', 'close'),
+    ...listeners('controller', 'peerFailed', 'close'),
     describeQuorum: () => 'the view',
     request: (request, timeoutMs) => (sent.push({ request, timeoutMs }), decide()),
   }
@@ -34,7 +35,7 @@ export function quorumOf(status, decide = async () => answered) {
     const outcome = await decide(header)
     return { header: outcome.header ?? encodeOutcome(unregister.kind, outcome), attachments: [] }
   }
-  const deps = { replica, controller, clock, peers: { request, isConnected: () => false }, turns: new Turns(clock) }
+  const deps = { replica, controller, clock, peers: { request }, peerView: new PeerView(2000), turns: new Turns(clock) }
   const quorum = new ClusterQuorum(
     { nodeId: 1, requestTimeoutMs: 5000 },
     { ...deps, logger: { warn: () => undefined } },

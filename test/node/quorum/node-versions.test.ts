@@ -26,36 +26,45 @@ const peer = (nodeId: number, metadataVersion?: number) => ({
   metadataVersion,
 })
 
+function controllerOne() {
+  const peers = new Map()
+  return {
+    versions: new NodeVersions(1, peers),
+    connected: (identity) => peers.set(identity.nodeId, identity),
+    disconnected: (nodeId) => peers.delete(nodeId),
+  }
+}
+
 t.test('creating an ACL requires all nodes to be connected and upgraded', (t) => {
-  const versions = new NodeVersions(1)
+  const { versions, connected, disconnected } = controllerOne()
   const image = after(emptyImage, broker(1), broker(2), broker(3))
   const version = entryVersionOf([acl])
   t.equal(version, metadataEntryVersion)
   const refused = (why: RegExp): void =>
     void assertThrows(t, () => versions.require([acl], image), { error: 'UNSUPPORTED_VERSION', message: why })
-  versions.connected(peer(2, version))
+  connected(peer(2, version))
   refused(/node 3 is not connected/)
-  versions.connected(peer(3))
+  connected(peer(3))
   refused(/release of node 3 does not support/)
   t.doesNotThrow(() => versions.require([broker(4)], image), 'other records have no such requirement')
-  versions.disconnected(3)
-  versions.connected(peer(3, version))
+  disconnected(3)
+  connected(peer(3, version))
   t.doesNotThrow(() => versions.require([acl], image))
-  versions.connected(peer(4))
+  connected(peer(4))
   refused(/release of node 4/)
-  versions.disconnected(4)
-  versions.disconnected(3)
+  disconnected(4)
+  disconnected(3)
   refused(/node 3 is not connected/)
   t.doesNotThrow(() => versions.require([acl], after(image, acl)), 'the log has an ACL already')
   t.end()
 })
 
 t.test('a broker without transaction support cannot join a cluster that uses transactions', (t) => {
-  const versions = new NodeVersions(1)
+  const { versions, connected } = controllerOne()
   const image = after(emptyImage, broker(1), broker(2, true), broker(3))
   const enabled = after(image, { type: 'featureLevel', name: 'transaction.version', level: 2 })
   const created = after(image, { type: 'topic', topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', name: '__transaction_state' })
-  for (const id of [2, 3, 4]) versions.connected(peer(id))
+  for (const id of [2, 3, 4]) connected(peer(id))
   for (const id of [2, 3, 4]) t.doesNotThrow(() => versions.admit(id, image), 'the cluster has none yet')
   for (const cluster of [enabled, created]) {
     for (const id of [2, 4])
@@ -66,16 +75,16 @@ t.test('a broker without transaction support cannot join a cluster that uses tra
     t.doesNotThrow(() => versions.admit(3, cluster), 'it is active, so it must be fenced first')
     t.doesNotThrow(() => versions.admit(1, cluster), 'this node')
   }
-  versions.connected(peer(2, metadataEntryVersion))
+  connected(peer(2, metadataEntryVersion))
   t.doesNotThrow(() => versions.admit(2, created), 'upgraded')
   t.end()
 })
 
 t.test('share groups can be enabled only after all nodes are upgraded, and then exclude earlier releases', (t) => {
-  const versions = new NodeVersions(1)
+  const { versions, connected } = controllerOne()
   const image = after(emptyImage, broker(1), broker(2), broker(3, true))
   const enable: MetadataRecord = { type: 'featureLevel', name: 'share.version', level: 2 }
-  const connect = (id: number, hasShareGroups: boolean) => versions.connected({ ...peer(id, 3), hasShareGroups })
+  const connect = (id: number, hasShareGroups: boolean) => connected({ ...peer(id, 3), hasShareGroups })
   connect(2, true)
   assertThrows(t, () => versions.require([enable], image), { message: /node 3 is not connected/ })
   connect(3, false)
@@ -89,24 +98,24 @@ t.test('share groups can be enabled only after all nodes are upgraded, and then 
 })
 
 t.test('streams groups can be enabled only after all nodes are upgraded', async (t) => {
-  const versions = new NodeVersions(1)
+  const { versions, connected } = controllerOne()
   const image = after(emptyImage, broker(1), broker(2))
   const enable: MetadataRecord = { type: 'featureLevel', name: 'streams.version', level: 1 }
-  versions.connected({ ...peer(2, 3), hasStreamsGroups: false })
+  connected({ ...peer(2, 3), hasStreamsGroups: false })
   assertThrows(t, () => versions.require([enable], image), { message: /node 2 does not support streams groups/ })
-  versions.connected({ ...peer(2, 3), hasStreamsGroups: true })
+  connected({ ...peer(2, 3), hasStreamsGroups: true })
   t.doesNotThrow(() => versions.require([enable], image))
 })
 
 t.test('the store upgrade can be finalized only after all nodes are upgraded', (t) => {
-  const versions = new NodeVersions(1)
+  const { versions, connected } = controllerOne()
   const image = after(emptyImage, broker(1), broker(2, true))
   const finalize: MetadataRecord = { type: 'featureLevel', name: 'samsa.store.version', level: 1 }
   assertThrows(t, () => versions.require([finalize], image), { message: /node 2 is not connected/ })
-  versions.connected({ ...peer(2, 3), hasSegmentFiles: false })
+  connected({ ...peer(2, 3), hasSegmentFiles: false })
   assertThrows(t, () => versions.require([finalize], image), { message: /node 2 does not support store format 4/ })
   t.doesNotThrow(() => versions.admit(2, after(image, finalize)), 'a node can be downgraded with an empty directory')
-  versions.connected({ ...peer(2, 3), hasSegmentFiles: true })
+  connected({ ...peer(2, 3), hasSegmentFiles: true })
   t.doesNotThrow(() => versions.require([finalize], image))
   t.end()
 })
@@ -126,8 +135,8 @@ t.test('only a record that enables a disabled feature requires all voters to be 
       { type: 'voters', voters },
       { type: 'featureLevel', name: 'share.version', level: before },
     )
-    const versions = new NodeVersions(1)
-    if (isConnected) versions.connected(peer(2, 3))
+    const { versions, connected } = controllerOne()
+    if (isConnected) connected(peer(2, 3))
     const enables = before === 0 && record.type === 'featureLevel' && record.name !== 'other' && record.level === 1
     deepStrictEqual(
       refusalOf(() => versions.require([{ type: 'noOp' }, record], image)),

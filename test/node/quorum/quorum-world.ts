@@ -8,6 +8,7 @@ import { configOf } from '../../../lib/config/resolve.ts'
 import type { ControllerRequest } from '../../../lib/node/controller/requests.ts'
 import { openQuorum } from '../../../lib/node/quorum/open.ts'
 import type { NodeQuorum } from '../../../lib/node/quorum/quorum.ts'
+import { metadataEntryVersion } from '../../../lib/node/rpc/metadata-entry.ts'
 import type { Introduction } from '../../../lib/node/rpc/introduction.ts'
 import { PeerError, type Payload, type PeerIdentity, type Peers, type PeerTarget } from '../../../lib/node/rpc/types.ts'
 import type { Voter } from '../../../raft/replica.ts'
@@ -126,7 +127,13 @@ export class QuorumWorld {
 
   async start(id: number): Promise<void> {
     const node = this.node(id)
-    const identity = { nodeId: id, directoryId: node.self.directoryId, incarnationId: `incarnation-${this.#count++}` }
+    const incarnationId = `incarnation-${this.#count++}`
+    const identity = {
+      nodeId: id,
+      directoryId: node.self.directoryId,
+      incarnationId,
+      metadataVersion: metadataEntryVersion,
+    }
     const incarnation: { -readonly [K in keyof Incarnation]?: Incarnation[K] } = {
       identity,
       waiting: new Map(),
@@ -202,7 +209,16 @@ export class QuorumWorld {
   }
 
   #connect(one: number, other: number): void {
+    if (this.#connections.has(`${one}>${other}`)) return
     this.#connections.add(`${one}>${other}`).add(`${other}>${one}`)
+    const ends = [one, other].map((id) => this.node(id).incarnation)
+    if (ends.includes(undefined)) return void this.#forget(one, other)
+    for (const [own, peer] of [ends, ends.toReversed()])
+      this.#deliver(own, () => own.quorum.handlers.connected(peer.identity))
+  }
+
+  #forget(one: number, other: number): void {
+    for (const pair of [`${one}>${other}`, `${other}>${one}`]) this.#connections.delete(pair)
   }
 
   #disconnect(node: SimulatedNode, id: number): void {
@@ -256,6 +272,7 @@ export class QuorumWorld {
       attachments: attachments.map((bytes) => Uint8Array.from(bytes)),
     })
     return {
+      connect: () => undefined,
       send: (to, service, payload) => {
         if (!incarnation.alive) return
         const sent = copy(payload)
@@ -264,8 +281,9 @@ export class QuorumWorld {
           if (receiver !== undefined) this.#connect(id, receiver.identity.nodeId)
           if (receiver !== undefined)
             return this.#deliver(receiver, () => receiver.quorum.handlers.message(incarnation.identity, service, sent))
-          if (to.nodeId >= 0)
-            this.#deliver(incarnation, () => incarnation.quorum.handlers.disconnected(to.nodeId, 'node is down'))
+          if (to.nodeId < 0) return
+          this.#forget(id, to.nodeId)
+          this.#deliver(incarnation, () => incarnation.quorum.handlers.disconnected(to.nodeId, 'node is down'))
         })
       },
       request: (to, service, payload, timeoutMs) =>

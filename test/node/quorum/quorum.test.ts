@@ -17,27 +17,30 @@ import { refusal } from './quorum-world.ts'
 const following = { role: 'follower', leader: voters[1] }
 const failWith = (kind) => () => Promise.reject(new PeerError(kind, 'no route'))
 
-t.test('events of peers reach the replica and the controller', async (t) => {
+t.test('events of peers reach the replica and the view', async (t) => {
   const { quorum, told } = quorumOf({})
   const peer = { nodeId: 2 }
   quorum.handlers.connected(peer)
+  t.strictSame([...quorum.peerView.peers.values()], [peer])
   quorum.handlers.message(peer, 'raft', 'payload')
   quorum.handlers.message(peer, 'other', 'ignored')
   quorum.handlers.disconnected(2)
   t.strictSame(told.replica, { connected: [2], message: [peer, 'payload'], disconnected: [2] })
-  t.strictSame(told.controller, { connected: [peer], disconnected: [2] })
+  t.strictSame([...quorum.peerView.peers.values()], [])
   await assertRejects(t, quorum.handlers.request(peer, 'other', {}), /no handler for requests to other/)
   t.equal(quorum.describeIfLeader(), 'the view')
 })
 
-t.test('a node is unreachable only if its connection closed while it was a voter', async (t) => {
-  const { quorum, replica } = quorumOf({ voters: voters.slice(0, 2) })
-  for (const id of [2, 3]) quorum.handlers.disconnected(id)
-  replica.change({ voters })
-  t.strictSame(
-    quorum.status().voters.map(({ reachable }) => reachable),
-    [true, false, true],
-  )
+t.test('a voter is unreachable after a failure, until that evidence has expired on a follower', async (t) => {
+  const { quorum, replica, clock } = quorumOf(following)
+  const reachable = () => quorum.status().voters.flatMap(({ id, reachable }) => (reachable ? id : []))
+  quorum.handlers.connected({ nodeId: 2 })
+  quorum.handlers.disconnected(3)
+  t.strictSame(reachable(), [1, 2])
+  clock.advance(2000)
+  t.strictSame(reachable(), [1, 2, 3], 'a follower has no reason to reconnect')
+  replica.change({ leader: undefined })
+  t.strictSame(reachable(), [1, 2], 'without a leader, the node is still trying')
   t.equal(noMajority([]), undefined, 'a node that knows no voters blames none')
 })
 

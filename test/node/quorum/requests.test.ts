@@ -118,7 +118,7 @@ t.test('a leader resigns unless it is alone, and waits for a successor only if a
   const choices = { role: ['leader', 'follower'], count: [1, 2, 3], lost: [[], [2], [2, 3]], electedAt: [40, 900] }
   await checkCombinations(t, choices, async ({ role, count, lost, electedAt }) => {
     const { quorum, clock, change, timed } = nodeWith({ role, voters: voters.slice(0, count) })
-    for (const id of [1, 2, 3]) quorum.handlers.disconnected(id)
+    for (const id of [2, 3]) quorum.handlers.disconnected(id)
     for (const nodeId of [2, 3]) if (!lost.includes(nodeId)) quorum.handlers.connected({ nodeId })
     clock.after(20, () => change({ leader: self }))
     clock.after(electedAt, () => change({ leader: second }))

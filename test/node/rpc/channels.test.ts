@@ -1,6 +1,8 @@
 /** Replica fetches use separate connections, so that other traffic does not wait behind records. */
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 import t, { type Test } from 'tap'
+import { systemRandom } from '../../../lib/common/system-deps.ts'
+import { NodeFaults } from '../../../lib/node/start/faults.ts'
 import { encodeFrame, frameKinds } from '../../../lib/node/rpc/peer-frames.ts'
 import type { PeerService, PeerTarget } from '../../../lib/node/rpc/types.ts'
 import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
@@ -86,7 +88,7 @@ t.test('a channel that cannot connect borrows the connection of the other channe
   t.strictSame(one.events, ['connected 2', 'connected 3'])
 })
 
-t.test('a refusal proves no exit if the address also refused while the node was connected', async (t) => {
+t.test('a refusal is no hint of an exit if the address also refused while the node was connected', async (t) => {
   for (const [hasFirewall, cause] of [
     [false, 'portClosed'],
     [true, 'unknown'],
@@ -101,6 +103,30 @@ t.test('a refusal proves no exit if the address also refused while the node was 
     await until('the port has refused', () => one.reasons.at(-1).includes('ECONNREFUSED'))
     t.equal(one.causes.at(-1), cause)
   }
+})
+
+t.test('an injected rejection closes and refuses the connections of its direction, at either end', async (t) => {
+  const refusedDiallers = { out: [1], in: [2], both: [1, 2] }
+  for (const [direction, refused] of Object.entries(refusedDiallers))
+    for (const dialler of [1, 2]) {
+      const faults = new NodeFaults(systemRandom)
+      const teardown = (close) => t.teardown(close)
+      const nodes = [await startPeer(teardown, { nodeId: 1, faults }), await startPeer(teardown, { nodeId: 2 })]
+      const [from, to] = dialler === 1 ? nodes : nodes.toReversed()
+      const attempt = () =>
+        ask(from, to.target, 'controller', 'sent').catch(({ kind }) => `${kind} ${from.causes.at(-1)}`)
+      await attempt()
+      faults.inject([{ kind: 'reject', peers: [2], direction }])
+      const isRefused = refused.includes(dialler)
+      if (isRefused) await until('both ends notice', () => nodes.every(({ causes }) => causes.length > 0))
+      const during = await attempt()
+      faults.heal('all')
+      t.strictSame(
+        { during, healed: await attempt() },
+        { during: isRefused ? 'unreachable portClosed' : 'sent', healed: 'sent' },
+        `${direction}, dialled by node ${dialler}`,
+      )
+    }
 })
 
 t.test('a peer whose release does not support channels uses one connection for all services', async (t) => {

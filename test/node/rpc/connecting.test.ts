@@ -99,7 +99,7 @@ t.test('an address that stays unreachable is logged as a warning, once per outag
   await clock.pass(2000)
   t.equal(await ask(one, two.target), 'ok')
   two.peers.cut()
-  await until('the disconnect is detected', () => !one.peers.isConnected(2))
+  await until('the disconnect is detected', () => !one.isConnected(2))
   for (const ms of [2000, 4000]) await failAfter(ms)
   t.strictSame(one.warnings, [warning, warning])
 })

@@ -80,7 +80,7 @@ t.test('a node survives random input from peers', async (t) => {
       ) || t.bailout('the node is gone')
     }
   }
-  await until('all connections are closed', () => [3, 4, 5, 6, 7].every((id) => !one.peers.isConnected(id)))
+  await until('all connections are closed', () => [3, 4, 5, 6, 7].every((id) => !one.isConnected(id)))
   t.comment(
     `${sent} frames over ${connections} connections, ${((memory() - begunMemory) / 2 ** 20).toFixed(1)} MiB more held`,
   )

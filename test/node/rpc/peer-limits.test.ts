@@ -208,7 +208,7 @@ t.test('faults: an isolated node is disconnected until it is healed', async (t) 
   t.strictSame([...faults.asked].sort(), ['from 2', 'to 2'])
   faults.sends = faults.hears = 'drop'
   t.equal(await request(one, two, 'lost', 50), 'timeout')
-  await until('both notice', () => !one.peers.isConnected(2) && !two.peers.isConnected(1))
+  await until('both notice', () => !one.isConnected(2) && !two.isConnected(1))
   t.equal(await request(one, two, 'x', 300), 'unreachable')
   t.equal(await request(two, one, 'x', 300), 'unreachable')
   faults.sends = faults.hears = 'pass'

@@ -55,6 +55,8 @@ export interface TestPeer {
   readonly reasons: string[]
   readonly causes: string[]
   readonly warnings: string[]
+  /** Whether the handlers were last told that the node is connected. */
+  isConnected(nodeId: number): boolean
 }
 
 /** Builds a payload from a string. */
@@ -107,7 +109,9 @@ export async function startPeer(
       causes.push(cause)
     },
   })
-  return { peers, local, port, target: { nodeId, address: `127.0.0.1:${port}` }, events, reasons, causes, warnings }
+  const isConnected = (id) => events.lastIndexOf(`connected ${id}`) > events.lastIndexOf(`disconnected ${id}`)
+  const target = { nodeId, address: `127.0.0.1:${port}` }
+  return { peers, local, port, target, events, reasons, causes, warnings, isConnected }
 }
 
 /** Returns the identity of a new process with a new directory. */

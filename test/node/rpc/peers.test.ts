@@ -49,7 +49,7 @@ t.test('one connection carries messages and requests in both directions', async 
   await until('both messages', () => one.events.length === 2 && two.events.length === 2)
   t.strictSame(two.events, ['connected 1', 'raft from 1: hello'])
   t.strictSame(one.events, ['connected 2', 'raft from 2: and back'])
-  t.ok(one.peers.isConnected(2) && two.peers.isConnected(1) && !one.peers.isConnected(3))
+  t.ok(one.isConnected(2) && two.isConnected(1) && !one.isConnected(3))
 })
 
 t.test('peer requests switch from the incoming to the outgoing connection once it is established', async (t) => {
@@ -107,13 +107,12 @@ t.test('a peer with an unknown node id (a negative number) is reached through it
   const bootstrap = { ...two.target, nodeId: -3 }
   one.peers.send(bootstrap, 'raft', text('first'))
   t.equal(await send(one, bootstrap, 'request'), 'request')
-  t.ok(one.peers.isConnected(-3) && one.peers.isConnected(2))
+  t.ok(one.isConnected(2))
   t.equal(await send(one, { nodeId: 2, address: undefined }, 'by its real id'), 'by its real id')
   t.strictSame(two.events, ['connected 1', 'raft from 1: first'])
   two.peers.cut()
   await until('the disconnect is detected', () => one.events.length === 3)
   t.strictSame(one.events, ['connected 2', 'disconnected 2', 'disconnected -3'])
-  t.notOk(one.peers.isConnected(-3))
   assertMatch(t, await send(one, bootstrap, 'nobody', 500), /^unreachable: node -3 at /)
 })
 
@@ -181,7 +180,7 @@ t.test('failed requests report the reason', async (t) => {
 t.test('requests in flight fail when the connection closes', async (t) => {
   const [one, two] = [await start(t, 1), await start(t, 2, { respond: never })]
   const asked = [send(one, two.target, 'a'), send(one, two.target, 'b')]
-  await until('connected', () => one.peers.isConnected(2))
+  await until('connected', () => one.isConnected(2))
   two.peers.cut()
   for (const each of await Promise.all(asked)) assertMatch(t, each, /^closed: connection with node 2 closed/)
 })
@@ -236,7 +235,7 @@ t.test('a node that has restarted can reconnect once its previous connections ar
   t.strictSame(one.events, ['connected 2', 'disconnected 2', 'connected 2'])
   t.equal(await send(one, { nodeId: 2, address: undefined }, 'back'), 'back', 'without an address')
   t.equal(await send(one, young.target, 'which one?'), 'which one?')
-  t.ok(one.peers.isConnected(2))
+  t.ok(one.isConnected(2))
 })
 
 t.test("a second process with a running node's id is rejected, and the original stays connected", async (t) => {
@@ -349,7 +348,7 @@ t.test('suspending this process does not close connections', async (t) => {
   const raw = await openRaw(t, one)
   await raw.greet()
   await raw.next('ping')
-  t.ok(one.peers.isConnected(2))
+  t.ok(one.isConnected(2))
   t.notOk(one.events.includes('disconnected 2'))
 })
 
@@ -393,7 +392,7 @@ t.test('reconnects with backoff, except after a long-lived connection', async (t
   t.equal(await send(one, target, 'x'), 'x')
   await clock.pass(1050)
   two.peers.cut()
-  await until('the disconnect is detected', () => !one.peers.isConnected(2))
+  await until('the disconnect is detected', () => !one.isConnected(2))
   const three = await start(t, 2, { port })
   t.equal(await within('immediately, without advancing the clock', send(one, three.target, 'x')), 'x')
 })

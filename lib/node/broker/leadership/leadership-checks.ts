@@ -1,6 +1,6 @@
 /**
- * Determines whether the leaders on this broker may have been replaced. The broker's session with the controller
- * normally rules that out. Without a session, the broker polls its followers (lease/confirmations.ts).
+ * Determines whether the leaders on this broker may have been replaced. The broker's lease
+ * normally rules that out. Without a lease, the broker polls its followers (liveness/confirmations.ts).
  */
 import type { ErrorName } from '../../../common/errors.ts'
 import type { LeaderEpoch, Millis, NodeId } from '../../../common/ids.ts'
@@ -8,17 +8,17 @@ import type { Clock, Timer } from '../../../common/deps.ts'
 import { maximalIsr } from '../../replication/isr.ts'
 import type { Partition } from '../partition.ts'
 import type { AskNode } from '../transactions/transaction-coordinator-service.ts'
-import type { Authority } from '../../lease/authority.ts'
-import { type Confirmations, confirmedUntil } from '../../lease/confirmations.ts'
+import type { Authority } from '../../liveness/authority.ts'
+import { type Confirmations, confirmedUntil } from '../../liveness/confirmations.ts'
 import type { ControllerContact, Need } from './controller-contact.ts'
 import { FollowerPolls } from './follower-polls.ts'
 import { forEachStep, type Steps } from '../../../common/steps.ts'
 import type { Turns } from '../../../io/turns.ts'
 
-/** The broker's session with the controller. The flags are read from the clock, because timers may fire late. */
-export interface BrokerSession {
-  readonly isSessionExpired: boolean
-  /** True once half of the session has passed without a successful heartbeat. */
+/** The broker's lease. The flags are read from the clock, because timers may fire late. */
+export interface BrokerLease {
+  readonly isExpired: boolean
+  /** True once half of the lease has passed without a successful heartbeat. */
   readonly isHeartbeatOverdue?: boolean
   /** The latest time at which the broker's leaderships are known to have been current. */
   readonly confirmedAt?: Millis
@@ -37,7 +37,7 @@ export interface LeadershipDeps {
   /** The real clock, because a confirmation is a lease. */
   readonly clock: Clock
   readonly turns: Turns
-  readonly session: BrokerSession | undefined
+  readonly lease: BrokerLease | undefined
   /** Undefined for a single broker. */
   readonly health?: Readonly<Record<'isUntroubled' | 'hasOnlyBadLinks', boolean>> | undefined
   readonly askNode: AskNode | undefined
@@ -67,21 +67,18 @@ export class LeadershipChecks implements ControllerContact<Partition> {
   }
 
   get isLost(): boolean {
-    return this.#isReportedLost || this.#deps.session?.isSessionExpired === true
+    return this.#isReportedLost || this.#deps.lease?.isExpired === true
   }
 
   get #isSurvivor(): boolean {
-    return (this.#deps.session?.authority ?? 'survivor') === 'survivor'
+    return (this.#deps.lease?.authority ?? 'survivor') === 'survivor'
   }
 
   mayBeReplaced(partition: Partition, need: Need = 'wait'): boolean {
     // A doubtful broker holds new requests instead, and those in flight began before the doubt.
-    if (!this.isLost || this.#deps.session?.authority === 'doubtful') return false
+    if (!this.isLost || this.#deps.lease?.authority === 'doubtful') return false
     // A follower promises no particular end, and its consumers are redirected once they would wait.
-    if (
-      need === 'now' &&
-      (partition.role !== 'leader' || this.#isSurvivor || this.#deps.session?.isSessionExpired !== true)
-    )
+    if (need === 'now' && (partition.role !== 'leader' || this.#isSurvivor || this.#deps.lease?.isExpired !== true))
       return false
     return this.#deps.clock.monotonic() >= this.#confirmedUntil(partition)
   }
@@ -117,7 +114,7 @@ export class LeadershipChecks implements ControllerContact<Partition> {
     this.#deps.onChange()
   }
 
-  /** Polls the followers until a heartbeat succeeds, so that their confirmations arrive before the session expires. */
+  /** Polls the followers until a heartbeat succeeds, so that their confirmations arrive before the lease expires. */
   heartbeatOverdue(): void {
     if (this.#isPolling || this.#isClosed) return
     this.#isPolling = true
@@ -130,7 +127,7 @@ export class LeadershipChecks implements ControllerContact<Partition> {
     this.#timer = this.#deps.clock.after(pollIntervalMs, () => {
       this.#isPolling = false
       if (this.isLost) this.#deps.onChange()
-      if (this.#deps.session?.isHeartbeatOverdue === true) this.heartbeatOverdue()
+      if (this.#deps.lease?.isHeartbeatOverdue === true) this.heartbeatOverdue()
     })
   }
 
@@ -147,14 +144,14 @@ export class LeadershipChecks implements ControllerContact<Partition> {
    * fault, the controller replaces leaders without waiting for their leases. A later heartbeat also confirms it.
    */
   confirmEnd(partition: Partition): Promise<ErrorName> | undefined {
-    const { clock, session, health } = this.#deps
+    const { clock, lease, health } = this.#deps
     if (this.#isSurvivor || (!this.isLost && health?.isUntroubled !== false)) return undefined
     const askedAt = clock.monotonic()
-    session?.heartbeatSoon?.()
+    lease?.heartbeatSoon?.()
     // A controller whose links are all slow learns of its successor too late to vouch for its own broker.
     const hasHeartbeat = (): boolean =>
-      (session?.confirmedAt ?? -Infinity) >= askedAt &&
-      !(session?.isSelfConfirmed === true && health?.hasOnlyBadLinks === true)
+      (lease?.confirmedAt ?? -Infinity) >= askedAt &&
+      !(lease?.isSelfConfirmed === true && health?.hasOnlyBadLinks === true)
     return this.#confirm(partition, partition.leaderEpoch, endOffsetTimeoutMs, 'now', () =>
       this.#isSurvivor || hasHeartbeat() ? [] : this.#candidates(partition),
     )
@@ -175,7 +172,7 @@ export class LeadershipChecks implements ControllerContact<Partition> {
     const ask = async (id: NodeId): Promise<void> => {
       asked.add(id)
       const result = await this.#polls.ask(id, { ...partition.topicPartition, leaderEpoch })
-      // A follower of an earlier release cannot be polled, so the session with the controller must suffice.
+      // A follower of an earlier release cannot be polled, so the lease must suffice.
       if (result === 'unconfirmed' || (result === 'unsupported' && this.isLost)) return void asked.delete(id)
       confirmed.add(id)
       wake()
@@ -205,7 +202,7 @@ export class LeadershipChecks implements ControllerContact<Partition> {
 
   #confirmedUntil(partition: Partition): Millis {
     const candidates = this.#candidates(partition)
-    if (candidates.length === 0) return this.#deps.session?.soleLeadersUntil ?? Infinity
+    if (candidates.length === 0) return this.#deps.lease?.soleLeadersUntil ?? Infinity
     return confirmedUntil(this.#confirmations.get(partition), partition.leaderEpoch, candidates)
   }
 

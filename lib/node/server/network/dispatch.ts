@@ -146,12 +146,12 @@ export class Dispatcher {
   }
 
   async #admit(stale: StaleRequests, received: Received): Promise<Reply> {
-    const { handler, request, connection } = received
+    const { handler, header, request, connection } = received
     const { name } = handler.schema
     const isRedirected = (): boolean =>
       this.limit !== undefined || (this.relay !== undefined && isRelayable(name, request))
     try {
-      if (!(await stale.admit(name, request, connection, isRedirected))) return 'close'
+      if (!(await stale.admit(name, request, { ...connection, call: header.call }, isRedirected))) return 'close'
     } catch (error) {
       return this.#failed(this.#begin(received), error)
     }

@@ -1,4 +1,5 @@
 /** Keeps a broker that has been without a lease from acting on an abandoned change, or on a revoked permission. */
+import type { AdminCall } from '../../../common/admin-call.ts'
 import { ApiError } from '../../../common/errors.ts'
 import type { Millis } from '../../../common/ids.ts'
 import { markReached } from '../../../common/mark.ts'
@@ -22,6 +23,8 @@ export interface RequestSource {
   readonly isRelayed?: true
   readonly provisional?: ProvisionalSession | undefined
   readonly isAbandoned?: (() => boolean) | undefined
+  /** The call in the request's header. */
+  readonly call?: AdminCall | undefined
 }
 
 interface StaleRequestDeps {

@@ -9,14 +9,14 @@ import type { Peers } from '../../rpc/types.ts'
 /** Connects now, and retries whenever the quorum's status changes until each voter has been connected. */
 export function contactVoters(
   nodeId: NodeId,
-  quorum: Pick<NodeQuorum, 'raftStatus' | 'onStatus'>,
-  peers: Pick<Peers, 'connect' | 'isConnected'>,
+  quorum: Pick<NodeQuorum, 'raftStatus' | 'onStatus' | 'peerView'>,
+  peers: Pick<Peers, 'connect'>,
 ): void {
   const contacted = new Set([nodeId])
   const contact = (): void => {
     for (const { id, address } of quorum.raftStatus().voters) {
       if (contacted.has(id)) continue
-      if (peers.isConnected(id)) contacted.add(id)
+      if (quorum.peerView.peers.has(id)) contacted.add(id)
       else peers.connect({ nodeId: id, address })
     }
   }

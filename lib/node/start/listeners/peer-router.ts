@@ -31,7 +31,6 @@ export class PeerRouter implements PeerHandlers {
   readonly #quorum: PeerHandlers
   readonly #ownReport: () => Promise<Uint8Array>
   readonly #listeners: ConnectionListener[] = []
-  readonly #connected = new Set<NodeId>()
   #replicas: ReplicaHandlers | undefined
   #coordinators: CoordinatorHandlers | undefined
 
@@ -53,10 +52,9 @@ export class PeerRouter implements PeerHandlers {
     this.#coordinators = coordinators
   }
 
-  /** Adds a listener, and immediately calls it for each existing connection. */
+  /** Adds a listener, which is called after the quorum has updated its view of the peers. */
   watchConnections(listener: ConnectionListener): void {
     this.#listeners.push(listener)
-    for (const nodeId of this.#connected) listener.connected(nodeId)
   }
 
   message(from: PeerIdentity, service: PeerService, payload: Payload): void {
@@ -93,14 +91,12 @@ export class PeerRouter implements PeerHandlers {
   }
 
   connected(peer: PeerIdentity): void {
-    this.#connected.add(peer.nodeId)
     this.#quorum.connected(peer)
     this.#replicas?.connected(peer.nodeId)
     for (const listener of this.#listeners) listener.connected(peer.nodeId)
   }
 
   disconnected(nodeId: NodeId, reason: string, cause: DisconnectCause): void {
-    this.#connected.delete(nodeId)
     this.#quorum.disconnected(nodeId, reason, cause)
     this.#replicas?.disconnected(nodeId)
     for (const listener of this.#listeners) listener.disconnected(nodeId)

@@ -189,7 +189,7 @@ t.test('ISR changes are sent one request at a time, and retried after a backoff 
 const topicPartition = { topicId: 'a', partition: 0 }
 
 /** Creates the leader of epoch 3. Polls take 10 ms, and `epochOf` returns the epoch that a node follows. */
-function polling(epochOf, session, { isr = [1, 2], added = [], elr = [], others = [] } = {}) {
+function polling(epochOf, lease, { isr = [1, 2], added = [], elr = [], others = [] } = {}) {
   const [clock, polls, changes] = [new SimulatedClock(), [], []]
   const role = { kind: 'leader', isr: { kind: 'pendingExpand', isr, added: added.map((id) => ({ id })) } }
   const partition = { topicPartition, role: 'leader', leaderEpoch: 3, image: { isr, elr }, replica: { role } }
@@ -207,8 +207,8 @@ function polling(epochOf, session, { isr = [1, 2], added = [], elr = [], others 
     nodeId: 1,
     clock,
     turns: new Turns(clock),
-    session,
-    health: session?.health,
+    lease,
+    health: lease?.health,
     askNode,
     partitions,
     onChange,
@@ -216,60 +216,53 @@ function polling(epochOf, session, { isr = [1, 2], added = [], elr = [], others 
   return { checks, partition, clock, polls, changes }
 }
 
-t.test(
-  'a leader without a session needs a recent confirmation of its epoch from every electable replica',
-  async (t) => {
-    // Node 2 confirms the epoch. Node 3 already follows the next epoch, unless the case says otherwise.
-    const cases = {
-      confirmed: { mayBeReplaced: false },
-      confirmedByTwo: { isr: [1, 2, 3], ofThird: 3, mayBeReplaced: false },
-      onlyReplica: { isr: [1], ageMs: 60_000, mayBeReplaced: false, isFollowed: false },
-      deniedByIsr: { isr: [1, 2, 3], mayBeReplaced: true },
-      deniedByJoiningReplica: { added: [3], mayBeReplaced: true },
-      deniedByElr: { elr: [3], mayBeReplaced: true },
-      expired: { ageMs: 1500, mayBeReplaced: true },
-      confirmedInEarlierEpoch: { leaderEpoch: 5, mayBeReplaced: true },
-    }
-    await checkCases(t, cases, async ({ ofThird = 4, ageMs = 600, leaderEpoch = 3, mayBeReplaced, ...row }) => {
-      const { checks, partition, clock, changes } = polling((id) => (id === 3 ? ofThird : 3), undefined, row)
-      checks.heartbeatOverdue()
-      await clock.pass(ageMs)
-      partition.leaderEpoch = leaderEpoch
-      deepStrictEqual(checks.mayBeReplaced(partition), false, 'the session is still valid')
-      checks.contactChanged(true)
-      // A poll that is still in flight changes nothing.
-      checks.heartbeatOverdue()
-      deepStrictEqual(checks.mayBeReplaced(partition), mayBeReplaced)
-      deepStrictEqual(checks.isFollowed, row.isFollowed ?? !mayBeReplaced)
-      deepStrictEqual(changes, [ageMs], 'waiting requests are woken when the contact is lost')
-    })
-  },
-)
+t.test('a leader without a lease needs a recent confirmation of its epoch from every electable replica', async (t) => {
+  // Node 2 confirms the epoch. Node 3 already follows the next epoch, unless the case says otherwise.
+  const cases = {
+    confirmed: { mayBeReplaced: false },
+    confirmedByTwo: { isr: [1, 2, 3], ofThird: 3, mayBeReplaced: false },
+    onlyReplica: { isr: [1], ageMs: 60_000, mayBeReplaced: false, isFollowed: false },
+    deniedByIsr: { isr: [1, 2, 3], mayBeReplaced: true },
+    deniedByJoiningReplica: { added: [3], mayBeReplaced: true },
+    deniedByElr: { elr: [3], mayBeReplaced: true },
+    expired: { ageMs: 1500, mayBeReplaced: true },
+    confirmedInEarlierEpoch: { leaderEpoch: 5, mayBeReplaced: true },
+  }
+  await checkCases(t, cases, async ({ ofThird = 4, ageMs = 600, leaderEpoch = 3, mayBeReplaced, ...row }) => {
+    const { checks, partition, clock, changes } = polling((id) => (id === 3 ? ofThird : 3), undefined, row)
+    checks.heartbeatOverdue()
+    await clock.pass(ageMs)
+    partition.leaderEpoch = leaderEpoch
+    deepStrictEqual(checks.mayBeReplaced(partition), false, 'the lease is still valid')
+    checks.contactChanged(true)
+    // A poll that is still in flight changes nothing.
+    checks.heartbeatOverdue()
+    deepStrictEqual(checks.mayBeReplaced(partition), mayBeReplaced)
+    deepStrictEqual(checks.isFollowed, row.isFollowed ?? !mayBeReplaced)
+    deepStrictEqual(changes, [ageMs], 'waiting requests are woken when the contact is lost')
+  })
+})
 
 t.test(
   'followers are polled four times a second while a heartbeat is overdue, and a denial is not delayed',
   async (t) => {
-    await checkCombinations(
-      t,
-      { isSessionExpired: booleans, closes: booleans },
-      async ({ isSessionExpired, closes }) => {
-        const session = { isSessionExpired, isHeartbeatOverdue: true }
-        const { checks, partition, clock, polls, changes } = polling((_, now) => (now < 500 ? 3 : 4), session)
-        for (const at of [0, 100, ...(closes ? [700] : [])]) clock.after(at, () => checks.heartbeatOverdue())
-        clock.after(600, () => (closes ? checks.close() : (session.isHeartbeatOverdue = false)))
-        await clock.pass(1200)
-        deepStrictEqual(polls, [0, 250, 500])
-        deepStrictEqual(checks.mayBeReplaced(partition), isSessionExpired)
-        deepStrictEqual(changes, isSessionExpired ? [250, 500, 750].slice(0, closes ? 2 : 3) : [])
-      },
-    )
+    await checkCombinations(t, { isExpired: booleans, closes: booleans }, async ({ isExpired, closes }) => {
+      const lease = { isExpired, isHeartbeatOverdue: true }
+      const { checks, partition, clock, polls, changes } = polling((_, now) => (now < 500 ? 3 : 4), lease)
+      for (const at of [0, 100, ...(closes ? [700] : [])]) clock.after(at, () => checks.heartbeatOverdue())
+      clock.after(600, () => (closes ? checks.close() : (lease.isHeartbeatOverdue = false)))
+      await clock.pass(1200)
+      deepStrictEqual(polls, [0, 250, 500])
+      deepStrictEqual(checks.mayBeReplaced(partition), isExpired)
+      deepStrictEqual(changes, isExpired ? [250, 500, 750].slice(0, closes ? 2 : 3) : [])
+    })
   },
 )
 
 t.test('a broker counts as followed only if all its partitions are, even one whose log is still opening', async (t) => {
   await checkCombinations(t, { isr: [[1], [1, 2], [1, 3]] }, async ({ isr }) => {
     const opening = { topicPartition, role: 'leader', leaderEpoch: 3, image: { isr } }
-    const { checks, clock } = polling((id) => (id === 2 ? 3 : 4), { isSessionExpired: true }, { others: [opening] })
+    const { checks, clock } = polling((id) => (id === 2 ? 3 : 4), { isExpired: true }, { others: [opening] })
     checks.heartbeatOverdue()
     await clock.pass(10)
     deepStrictEqual(checks.mayBeReplaced(opening), isr.includes(3))
@@ -318,17 +311,17 @@ t.test('a confirmation waits for the whole ISR, until its timeout or the end of 
   const deposed = { error: 'NOT_LEADER_OR_FOLLOWER', at: between(20, 220) }
   const cases = {
     confirmed: { epochOf: () => 3, expected: immediately },
-    confirmedWithoutSession: { epochOf: () => 3, isSessionExpired: true, expected: immediately },
+    confirmedWithoutSession: { epochOf: () => 3, isExpired: true, expected: immediately },
     lateMetadata: { epochOf: (_, now) => (now < 100 ? 2 : 3), expected: { error: 'NONE', at: between(100, 300) } },
     oldFollower: { epochOf: unsupported, expected: immediately },
-    oldFollowerWithoutSession: { epochOf: unsupported, isSessionExpired: true, expected: timedOut },
+    oldFollowerWithoutSession: { epochOf: unsupported, isExpired: true, expected: timedOut },
     denied: { expected: timedOut },
     leavesIsr: { change: ({ replica }) => replica.role.isr.isr.pop(), expected: { ...deposed, error: 'NONE' } },
     closed: { change: (partition) => (partition.replica = undefined), expected: deposed },
     newEpoch: { change: (partition) => (partition.servingError = () => 'FENCED_LEADER_EPOCH'), expected: deposed },
   }
-  await checkCases(t, cases, async ({ epochOf = () => 4, change, expected, ...session }) => {
-    const { checks, partition, clock, polls } = polling(epochOf, session)
+  await checkCases(t, cases, async ({ epochOf = () => 4, change, expected, ...lease }) => {
+    const { checks, partition, clock, polls } = polling(epochOf, lease)
     clock.after(20, () => change?.(partition))
     const { value: error, at } = await clock.timed(checks.confirm(partition, 3, 2000))
     checkMatch({ error, at, polls: polls.length }, expected)

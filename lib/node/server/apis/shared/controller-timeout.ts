@@ -1,4 +1,4 @@
-/** How long client requests wait for the active controller. */
+/** The timeouts of requests to the active controller. The changes of other clients wait longer (`waitLimitOf`). */
 import type { Millis } from '../../../../common/ids.ts'
 
 /**

@@ -16,7 +16,7 @@ export type Authority =
   | 'cutOff' // As `unconfirmed`, but no peer can respond in this broker's place, so clients are disconnected.
 
 /** A peer's response to a ping. */
-export interface Testimony {
+export interface PeerReport {
   /** The end of the peer's metadata, if its own heartbeats succeed. */
   readonly leasedEndOffset?: Offset | undefined
   /**
@@ -41,7 +41,8 @@ export interface Surroundings {
   readonly disk: 'good' | 'slow' | 'unwritable'
 }
 
-interface Witness {
+/** The latest response of a peer or the controller. */
+interface LatestResponse {
   readonly validUntil: Millis
   readonly mayHaveLease: boolean
   readonly canRelay: boolean
@@ -52,7 +53,7 @@ interface Witness {
 export class Evidence {
   readonly #times: LeaseTimes
   readonly #lease: Pick<Lease, 'endsAt' | 'overdueAt'>
-  readonly #witnesses = new Map<NodeId | 'controller', Witness>()
+  readonly #responses = new Map<NodeId | 'controller', LatestResponse>()
   #surroundings: Surroundings = { received: 0, applied: 0, peers: [], mayHaveQuorum: true, disk: 'good' }
   /** The last time at which a node responded, or at which there was no peer to ask. */
   #heardAt: Millis = Infinity
@@ -65,7 +66,7 @@ export class Evidence {
   /** The highest `deletedEndOffset` of any peer. */
   #deletedEnd: Offset = 0
   /** The send time of the latest ping that has a response. */
-  #testifiedAt: Millis = -Infinity
+  #reportedAt: Millis = -Infinity
 
   constructor(times: LeaseTimes, lease: Pick<Lease, 'endsAt' | 'overdueAt'>) {
     this.#times = times
@@ -79,7 +80,7 @@ export class Evidence {
     this.#expiredSince = now < this.#lease.endsAt ? Infinity : Math.min(this.#expiredSince, now)
     this.#heardAt = surroundings.peers.length === 0 ? now : Math.min(this.#heardAt, now)
     if ((this.#missing?.endOffset ?? 0) <= surroundings.received) this.#missing = undefined
-    for (const [id, { validUntil }] of this.#witnesses) if (validUntil <= now) this.#witnesses.delete(id)
+    for (const [id, { validUntil }] of this.#responses) if (validUntil <= now) this.#responses.delete(id)
   }
 
   /** Records that this process has not run for `pauseMs` since the last event. */
@@ -100,25 +101,25 @@ export class Evidence {
 
   /** Records the response of another node's controller to a heartbeat. */
   controllerResponded({ handoverEndOffset: replacedEnd = 0 }: Grant, now: Millis): void {
-    this.#witnessed('controller', { mayHaveLease: true, canRelay: false, replacedEnd }, now)
+    this.#responded('controller', { mayHaveLease: true, canRelay: false, replacedEnd }, now)
   }
 
   /** Records the response to a ping that was sent at `sentAt`. */
-  peerResponded(id: NodeId, sentAt: Millis, testimony: Testimony, now: Millis): void {
-    const { leasedEndOffset, replacedEndOffset, deletedEndOffset = 0 } = testimony
+  peerResponded(id: NodeId, sentAt: Millis, report: PeerReport, now: Millis): void {
+    const { leasedEndOffset, replacedEndOffset, deletedEndOffset = 0 } = report
     this.#deletedEnd = Math.max(this.#deletedEnd, deletedEndOffset)
-    this.#testifiedAt = Math.max(this.#testifiedAt, sentAt)
+    this.#reportedAt = Math.max(this.#reportedAt, sentAt)
     const isPrompt = now - sentAt <= this.#times.promptMs
     const hasLease = leasedEndOffset !== undefined
     if (hasLease && leasedEndOffset > this.#surroundings.received)
       this.#missing ??= { endOffset: leasedEndOffset, since: now }
-    const witness = {
+    const response = {
       // While a late response was on its way, its sender may have got a lease from a new controller.
       mayHaveLease: hasLease || !isPrompt,
       canRelay: hasLease && isPrompt && replacedEndOffset !== undefined,
       replacedEnd: replacedEndOffset ?? leasedEndOffset ?? 0,
     }
-    this.#witnessed(id, witness, now)
+    this.#responded(id, response, now)
   }
 
   /** Whether the heartbeat has been overdue for so long that all healthy peers have responded. */
@@ -130,8 +131,8 @@ export class Evidence {
   relay(now: Millis): NodeId | undefined {
     if (now < this.#lease.endsAt) return undefined
     return this.#surroundings.peers.find((id) => {
-      const witness = this.#witnesses.get(id)
-      return witness !== undefined && witness.canRelay && now < witness.validUntil
+      const response = this.#responses.get(id)
+      return response !== undefined && response.canRelay && now < response.validUntil
     })
   }
 
@@ -143,32 +144,32 @@ export class Evidence {
     if (now < this.#lease.endsAt) return this.#lease.endsAt
     if (this.#deletedEnd > this.#surroundings.applied) return -Infinity
     const isAsking = !this.hasWaited(now) || this.authority(now) === 'doubtful'
-    return isAsking ? this.#testifiedAt + this.#times.evidenceMs : Infinity
+    return isAsking ? this.#reportedAt + this.#times.evidenceMs : Infinity
   }
 
   authority(now: Millis): Authority {
     if (now < this.#lease.endsAt) return 'leased'
     const { received, peers, mayHaveQuorum, disk } = this.#surroundings
     const { silenceMs, catchUpMs, doubtMs } = this.#times
-    const witnesses = [...this.#witnesses.values()].filter(({ validUntil }) => now < validUntil)
-    const mayHaveController = witnesses.some(({ mayHaveLease }) => mayHaveLease)
+    const responses = [...this.#responses.values()].filter(({ validUntil }) => now < validUntil)
+    const mayHaveController = responses.some(({ mayHaveLease }) => mayHaveLease)
     const hasWaited = this.hasWaited(now)
     if (hasWaited && peers.length > 0 && now - this.#heardAt >= silenceMs) return 'cutOff'
     // A relay cannot help a connection on which an earlier request waits for the disk.
     if (mayHaveController && peers.length > 0 && disk !== 'good') return 'cutOff'
-    const isReplaced = witnesses.some(({ replacedEnd }) => replacedEnd > received)
+    const isReplaced = responses.some(({ replacedEnd }) => replacedEnd > received)
     // A short pause of the controller also withholds metadata, so only a lost leadership justifies the short limit.
     const isBehind = mayHaveController && now - (this.#missing?.since ?? now) >= (isReplaced ? catchUpMs : silenceMs)
     if (hasWaited && isBehind && this.relay(now) === undefined) return 'cutOff'
     if (isReplaced) return 'unconfirmed'
     const mayRenew = disk !== 'unwritable' && (mayHaveQuorum || !hasWaited)
     if (mayRenew && now - this.#expiredSince < doubtMs) return 'doubtful'
-    const isUninformed = mayHaveQuorum && witnesses.length === 0 && peers.length > 0
+    const isUninformed = mayHaveQuorum && responses.length === 0 && peers.length > 0
     return mayHaveController || isUninformed ? 'unconfirmed' : 'survivor'
   }
 
-  #witnessed(id: NodeId | 'controller', witness: Omit<Witness, 'validUntil'>, now: Millis): void {
+  #responded(id: NodeId | 'controller', response: Omit<LatestResponse, 'validUntil'>, now: Millis): void {
     this.#heardAt = now
-    this.#witnesses.set(id, { ...witness, validUntil: now + this.#times.evidenceMs })
+    this.#responses.set(id, { ...response, validUntil: now + this.#times.evidenceMs })
   }
 }

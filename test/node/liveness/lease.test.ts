@@ -1,11 +1,11 @@
 /** A lease is renewed only once the broker has the metadata that the renewal requires. */
 import t from 'tap'
-import { Grants } from '../../../lib/node/lease/grants.ts'
-import { Lease } from '../../../lib/node/lease/lease.ts'
-import { leaseTimes } from '../../../lib/node/lease/times.ts'
+import { Grants } from '../../../lib/node/liveness/grants.ts'
+import { Lease } from '../../../lib/node/liveness/lease.ts'
+import { leaseTimes } from '../../../lib/node/liveness/times.ts'
 import { range } from '../../support/range.ts'
 import { chooseSeed, repeatRoundCommand, rounds, seeded } from '../../support/seed.ts'
-import { confirmedUntil } from '../../../lib/node/lease/confirmations.ts'
+import { confirmedUntil } from '../../../lib/node/liveness/confirmations.ts'
 
 const times = leaseTimes(2000, 500)
 const at = (applied, received = applied) => ({ applied, received })

@@ -5,6 +5,7 @@
  */
 import type { BrokerEpoch, Millis, NodeId, Uuid } from '../../common/ids.ts'
 import type { BrokerImage } from '../metadata/image.ts'
+import type { PeerView } from './peer-view.ts'
 
 /**
  * The state of a session. 'disconnected' means that the session has not expired, but the broker is not connected or has
@@ -16,6 +17,8 @@ export type SessionState = 'connected' | 'disconnected' | 'expired'
 export interface SessionLimits {
   readonly timeoutMs: Millis
   readonly graceMs: Millis
+  /** Whether a likely exit ends the grace period. */
+  readonly trustsRefusals: boolean
 }
 
 /** A session that has expired. */
@@ -25,25 +28,25 @@ export interface ExpiredSession {
   readonly reason: 'silent' | 'disconnected'
 }
 
+/** The part of the view that sessions read. */
+export type SessionPeers = Pick<PeerView, 'peers' | 'lossOf'>
+
 interface Session {
+  readonly nodeId: NodeId
+  readonly incarnationId: Uuid
   readonly brokerEpoch: BrokerEpoch
   /** Time of the last heartbeat, or the start time of this epoch. */
-  contactMs: Millis
+  readonly contactMs: Millis
   /** Whether there was a heartbeat in this epoch. */
-  heard: boolean
+  readonly heard: boolean
   isSuspected: boolean
-  disconnectedMs: Millis | undefined
-  /**
-   * The incarnation that has connected since the last heartbeat. If it is not the registered one, the broker has
-   * restarted.
-   */
-  peer: Uuid | undefined
   expired: boolean
 }
 
 /** The sessions of one epoch of the active controller. */
 export class BrokerSessions {
   readonly #limits: SessionLimits
+  readonly #view: SessionPeers
   readonly #sessions = new Map<NodeId, Session>()
 
   /**
@@ -51,36 +54,15 @@ export class BrokerSessions {
    * heartbeat, such a session lasts only half the timeout. Live brokers find the new controller within one or two
    * heartbeats, and a hung broker (often the previous controller) has already been unresponsive for some time.
    */
-  constructor(limits: SessionLimits, brokers: Iterable<BrokerImage>, nowMs: Millis) {
+  constructor(limits: SessionLimits, view: SessionPeers, brokers: Iterable<BrokerImage>, nowMs: Millis) {
     this.#limits = limits
-    for (const { brokerId, brokerEpoch } of brokers) this.#sessions.set(brokerId, fresh(brokerEpoch, nowMs, false))
+    this.#view = view
+    for (const broker of brokers) this.#sessions.set(broker.brokerId, fresh(broker, nowMs, false))
   }
 
   /** Renews a session after a registration or a heartbeat. */
-  touch(brokerId: NodeId, brokerEpoch: BrokerEpoch, nowMs: Millis): void {
-    const session = this.#sessions.get(brokerId)
-    if (session === undefined || brokerEpoch >= session.brokerEpoch)
-      this.#sessions.set(brokerId, fresh(brokerEpoch, nowMs, true))
-  }
-
-  /** Records that a node has connected, possibly as a new incarnation. */
-  connected(brokerId: NodeId, incarnationId: Uuid): void {
-    const session = this.#sessions.get(brokerId)
-    if (session === undefined) return
-    session.disconnectedMs = undefined
-    session.peer = incarnationId
-  }
-
-  /** Records that the last connection to a node has closed, or that connecting to it failed. */
-  disconnected(brokerId: NodeId, nowMs: Millis): void {
-    const session = this.#sessions.get(brokerId)
-    if (session !== undefined) session.disconnectedMs ??= nowMs
-  }
-
-  /** Ends the grace period of a broker whose process has exited. */
-  exited(brokerId: NodeId): void {
-    const session = this.#sessions.get(brokerId)
-    if (session !== undefined) session.disconnectedMs = -Infinity
+  touch(broker: BrokerImage, nowMs: Millis): void {
+    this.#sessions.set(broker.brokerId, fresh(broker, nowMs, true))
   }
 
   /** Records that most brokers cannot reach a broker, which halves the time for its first heartbeat again. */
@@ -95,18 +77,19 @@ export class BrokerSessions {
   }
 
   /** The state of the registered incarnation's session. */
-  state({ brokerId, brokerEpoch, incarnationId }: BrokerImage): SessionState {
+  state({ brokerId, brokerEpoch, incarnationId }: BrokerImage, nowMs: Millis): SessionState {
     const session = this.#sessions.get(brokerId)
     if (session === undefined || session.brokerEpoch !== brokerEpoch || session.expired) return 'expired'
-    const replaced = session.peer !== undefined && session.peer !== incarnationId
-    return session.heard && session.disconnectedMs === undefined && !replaced ? 'connected' : 'disconnected'
+    const hasRestarted = (this.#view.peers.get(brokerId)?.incarnationId ?? incarnationId) !== incarnationId
+    const isLost = this.#view.lossOf(session, nowMs) !== undefined
+    return session.heard && !isLost && !hasRestarted ? 'connected' : 'disconnected'
   }
 
   /** Returns the sessions that have expired since the last call. */
   expired(nowMs: Millis): ExpiredSession[] {
     const expired: ExpiredSession[] = []
     for (const [brokerId, session] of this.#sessions) {
-      if (session.expired || nowMs < this.#deadline(session)) continue
+      if (session.expired || nowMs < this.#deadline(session, nowMs)) continue
       session.expired = true
       expired.push({
         brokerId,
@@ -118,18 +101,20 @@ export class BrokerSessions {
   }
 
   /** Returns the time at which the next session expires unless it is renewed, or undefined if no session is live. */
-  deadline(): Millis | undefined {
+  deadline(nowMs: Millis): Millis | undefined {
     const deadlines = [...this.#sessions.values()]
       .filter(({ expired }) => !expired)
-      .map((session) => this.#deadline(session))
+      .map((session) => this.#deadline(session, nowMs))
     return deadlines.length === 0 ? undefined : Math.min(...deadlines)
   }
 
-  #deadline(session: Session): Millis {
-    const silent = this.#silentAt(session)
-    return session.disconnectedMs === undefined
-      ? silent
-      : Math.min(silent, session.disconnectedMs + this.#limits.graceMs)
+  #deadline(session: Session, nowMs: Millis): Millis {
+    const { graceMs, trustsRefusals } = this.#limits
+    const loss = this.#view.lossOf(session, nowMs)
+    if (loss === undefined) return this.#silentAt(session)
+    if (loss.exit === 'likely' && trustsRefusals) return -Infinity
+    // A broker has no reason to reconnect to a controller before that controller is active.
+    return Math.min(this.#silentAt(session), Math.max(loss.since, session.contactMs) + graceMs)
   }
 
   #silentAt({ contactMs, heard, isSuspected }: Session): Millis {
@@ -139,14 +124,6 @@ export class BrokerSessions {
   }
 }
 
-function fresh(brokerEpoch: BrokerEpoch, nowMs: Millis, heard: boolean): Session {
-  return {
-    brokerEpoch,
-    contactMs: nowMs,
-    heard,
-    isSuspected: false,
-    disconnectedMs: undefined,
-    peer: undefined,
-    expired: false,
-  }
+function fresh({ brokerId, incarnationId, brokerEpoch }: BrokerImage, nowMs: Millis, heard: boolean): Session {
+  return { nodeId: brokerId, incarnationId, brokerEpoch, contactMs: nowMs, heard, isSuspected: false, expired: false }
 }

@@ -1,8 +1,8 @@
 /** The authority of a broker whose lease ends at 2 s, with the default timeouts. */
 import t from 'tap'
 import { pingBroker } from '../../../lib/node/broker/leadership/follower-polls.ts'
-import { Evidence } from '../../../lib/node/lease/authority.ts'
-import { leaseTimes } from '../../../lib/node/lease/times.ts'
+import { Evidence } from '../../../lib/node/liveness/authority.ts'
+import { leaseTimes } from '../../../lib/node/liveness/times.ts'
 import { PeerError } from '../../../lib/node/rpc/types.ts'
 
 const leased = { leasedEndOffset: 10, replacedEndOffset: 0 }
@@ -24,8 +24,8 @@ function changesOf({
   for (let now = 0; now < 12_000; now += 100) {
     if (now > pause[0] && now < pause[1]) continue
     if (now === pause[1]) evidence.paused(pause[1] - pause[0])
-    const testimony = now >= 1000 + roundTripMs ? response(now) : undefined
-    if (testimony !== undefined) evidence.peerResponded(2, now - roundTripMs, testimony, now)
+    const report = now >= 1000 + roundTripMs ? response(now) : undefined
+    if (report !== undefined) evidence.peerResponded(2, now - roundTripMs, report, now)
     if (isHeard && now >= roundTripMs) evidence.heard(now - roundTripMs, now)
     evidence.observe({ received: 10, peers: [2], mayHaveQuorum: true, disk: 'good', ...facts(now) }, now)
     const state = evidence.authority(now) + (evidence.relay(now) === 2 ? ', relays' : '')
