@@ -9,7 +9,7 @@ const families = {
   'slow or failing disks': /disk/,
   'crashes and power losses': /kill|power|crash|interrupted|last-words|left-behind|lost-leader/,
   'pauses and wrong clocks': /pause|clock/,
-  'network faults': /isolate|one-way|link|network|deposed/,
+  'network faults': /isolate|one-way|link|network|deposed|firewall|port|proxy/,
   'client timeouts': /clients/,
   "an operator's changes": /reassignment|returning|new-leaders|rolling/,
 }

@@ -12,6 +12,10 @@ const holds = {
   isolate: [300, 16_000],
   'one-way': [300, 16_000],
   'cut-link': [1000, 20_000],
+  'rejecting-link': [300, 20_000],
+  'rejecting-firewall': [300, 16_000],
+  'refusing-port': [5, 100],
+  'proxy-restart': [5, 100],
   'slow-network': [1000, 15_000],
   'clients-cut': [300, 15_000],
   'slow-clients': [2000, 15_000],
@@ -46,10 +50,12 @@ const holds = {
 /** A kind of temporary fault. */
 export type FaultKind = keyof typeof holds
 
-/** `lost-leader` and `corrupt-replicas` need their own conditions, so only the extensions of a plan draw them. */
-const faultKinds = Object.keys(holds).filter(
-  (kind) => kind !== 'lost-leader' && kind !== 'corrupt-replicas',
-) as readonly FaultKind[]
+/** The faults that refuse connections to a running node. */
+export const refusalKinds = ['rejecting-link', 'rejecting-firewall', 'refusing-port', 'proxy-restart'] as const
+
+/** Only the extensions of a plan draw these faults. */
+const addedKinds: readonly string[] = ['lost-leader', 'corrupt-replicas', ...refusalKinds]
+const faultKinds = Object.keys(holds).filter((kind) => !addedKinds.includes(kind)) as readonly FaultKind[]
 
 /** One fault in a schedule. */
 export interface PlannedFault {
@@ -98,6 +104,7 @@ const clusterKinds: ReadonlySet<FaultKind> = new Set([
   'isolate',
   'one-way',
   'cut-link',
+  ...refusalKinds,
   'slow-network',
   'deposed-leader',
   'last-words',
@@ -129,6 +136,15 @@ export function drawNode(random: Seeded, kind: FaultKind, limits: FaultLimits): 
     kind === 'failing-disk' ||
     ((kind === 'power' || kind === 'interrupted-start') && !mayLosePower(node, limits))
   return needsFragile ? limits.fragileNode : node
+}
+
+/** Draws a fault that begins within a range of times, and ends before the history does. */
+export function drawFault(random: Seeded, kind: FaultKind, limits: FaultLimits): PlannedFault {
+  const [least, most] = holds[kind]
+  const holdMs = least + random.below(most - least)
+  const atMs = limits.beginMs + random.below(limits.endMs - limits.beginMs - holdMs)
+  const size = random.below(1000) / 1000
+  return { atMs, holdMs, kind, node: drawNode(random, kind, limits), size, afterWriteMs: undefined }
 }
 
 /** The next fault often hits a node within this time after it has recovered. */
@@ -211,6 +227,7 @@ const commonKinds: ReadonlySet<FaultKind> = new Set([
   'busy-crash',
   'rolling-restart',
   'slow-clients',
+  'proxy-restart',
   'lost-leader',
   'corrupt-replicas',
 ])

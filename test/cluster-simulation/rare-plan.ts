@@ -1,9 +1,17 @@
 /** Extends the plan of an ordinary seed with faults at protocol steps, and with jobs that need their own conditions. */
 import type { Millis } from '../../lib/common/ids.ts'
 import { type Seeded, seeded } from '../support/seed.ts'
+import { range } from '../support/range.ts'
 import { drawMoments } from './moments.ts'
 import { durationMs, type Plan } from './plan.ts'
-import { drawNode, type FaultLimits, isSurvivable, type PlannedFault } from './planned-fault.ts'
+import {
+  drawFault,
+  drawNode,
+  type FaultLimits,
+  isSurvivable,
+  type PlannedFault,
+  refusalKinds,
+} from './planned-fault.ts'
 import { shapes } from './shape.ts'
 import { withAdministration } from './administration/plan.ts'
 
@@ -39,7 +47,30 @@ export function withRareHistories(plan: Plan, seed: number): Plan {
     ],
     configs: { ...plan.configs, ...(hasExpiry ? { 'offsets.retention.check.interval.ms': '2000' } : {}) },
   }
-  return isOneIn(5) ? withAdministration(extended, choice, limits) : extended
+  return withRefusals(isOneIn(5) ? withAdministration(extended, choice, limits) : extended, seed, limits)
+}
+
+/**
+ * Adds refused connections. A dedicated controller rarely talks to a broker until it becomes active, so such a cluster
+ * also gets early restarts and late handovers.
+ */
+function withRefusals(plan: Plan, seed: number, limits: FaultLimits): Plan {
+  const choice = seeded(seed + 2 ** 28)
+  const isRefusing = limits.shape.replicas > 1 && choice.below(plan.jobs.includes('administration') ? 1 : 3) === 0
+  const [early, late] = [
+    { ...limits, beginMs: 2000, endMs: durationMs / 3 },
+    { ...limits, beginMs: durationMs / 2 },
+  ]
+  const added = [
+    ...(isRefusing ? range(3) : []).map(() =>
+      drawFault(choice, choice.pick(refusalKinds), { ...limits, beginMs: 5000 }),
+    ),
+    ...(plan.shape === 'dedicated controllers' ? range(3) : []).flatMap(() => [
+      drawFault(choice, choice.pick(['kill', 'new-leaders']), early),
+      { ...drawFault(choice, 'new-leaders', late), node: limits.shape.roles.indexOf('controller') + choice.below(3) },
+    ]),
+  ]
+  return { ...plan, faults: [...plan.faults, ...added] }
 }
 
 /** Draws a fault at a step. It often follows a restart of its node, because a recovery has most of the rare steps. */

@@ -60,9 +60,9 @@ export class AdminHistory {
   #committedImage(): MetadataImage | undefined {
     const quorums = this.#deps.nodes.flatMap(({ running }) => running?.quorum ?? [])
     const epoch = Math.max(...quorums.map((quorum) => quorum.epoch))
-    const leader = quorums.find((quorum) => quorum.status().role === 'leader' && quorum.image.epoch === epoch)
-    const voters = quorums.filter((quorum) => quorum.status().isVoter)
-    if (leader === undefined || 2 * voters.length <= leader.status().voters.length) return undefined
-    return leader.image.endOffset >= leader.status().highWatermark ? leader.image : undefined
+    const leader = quorums.find((quorum) => quorum.raftStatus().role === 'leader' && quorum.image.epoch === epoch)
+    const voters = quorums.filter((quorum) => quorum.raftStatus().isVoter)
+    if (leader === undefined || 2 * voters.length <= leader.raftStatus().voters.length) return undefined
+    return leader.image.endOffset >= leader.raftStatus().highWatermark ? leader.image : undefined
   }
 }

@@ -1,5 +1,6 @@
 /** Network faults. Each ends independently, so that overlapping faults last as long as planned. */
 import type { SimulatedNode } from '../cluster.ts'
+import type { PlannedFault } from '../planned-fault.ts'
 import { endAll, type Injector, othersOf, type Scene } from './scene.ts'
 
 /** Cuts the links between a node and some others in both directions. Returns a function that heals them. */
@@ -13,6 +14,29 @@ export function cutOff(
   )
 }
 
+/** Rejects the connections that a node opens to others, those that it accepts from them, or both. */
+function reject(
+  node: SimulatedNode,
+  others: readonly SimulatedNode[],
+  { world: { network, random } }: Scene,
+): () => void {
+  const direction = random.pick(['in', 'out', 'both', 'both'])
+  return endAll(
+    others.flatMap(({ machine }) => [
+      ...(direction === 'out' ? [] : [network.reject(machine, node.machine)]),
+      ...(direction === 'in' ? [] : [network.reject(node.machine, machine)]),
+    ]),
+  )
+}
+
+/** Picks the other end of a link. Both ends still reach the other nodes, but either may be the active controller. */
+function otherEnd(node: SimulatedNode, { size, holdMs }: PlannedFault, scene: Scene): SimulatedNode {
+  const others = othersOf(node, scene)
+  const other = others[Math.floor(size * others.length)] as SimulatedNode
+  for (const end of [node, other]) end.cutLinkUntil = Math.max(end.cutLinkUntil, scene.world.events.now + holdMs)
+  return other
+}
+
 export const linkFaults = {
   isolate: (node, _, scene) => cutOff(node, othersOf(node, scene), scene),
   'one-way'(node, { size }, scene) {
@@ -23,13 +47,12 @@ export const linkFaults = {
       ),
     )
   },
-  // Both nodes can still reach the rest of the cluster, but either of them may be the active controller.
-  'cut-link'(node, { size, holdMs }, scene) {
-    const others = othersOf(node, scene)
-    const other = others[Math.floor(size * others.length)] as SimulatedNode
-    for (const end of [node, other]) end.cutLinkUntil = Math.max(end.cutLinkUntil, scene.world.events.now + holdMs)
-    return cutOff(node, [other], scene)
-  },
+  'cut-link': (node, fault, scene) => cutOff(node, [otherEnd(node, fault, scene)], scene),
+  'rejecting-link': (node, fault, scene) => reject(node, [otherEnd(node, fault, scene)], scene),
+  'rejecting-firewall': (node, _, scene) => reject(node, othersOf(node, scene), scene),
+  'refusing-port': (node, _, scene) =>
+    endAll(othersOf(node, scene).map(({ machine }) => scene.world.network.reject(machine, node.machine))),
+  'proxy-restart': (_, __, { world, cluster }) => world.network.stopProxy(cluster.nodes.map(({ machine }) => machine)),
   'slow-network'(node, { size }, scene) {
     const { network } = scene.world
     return endAll(

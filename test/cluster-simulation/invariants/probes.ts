@@ -15,6 +15,10 @@ import { ServingShard } from '../../../lib/node/broker/shards/serving-shard.ts'
 import { writeMarkers as realWriteMarkers } from '../../../lib/node/broker/transactions/write-markers.ts'
 import type { Markers } from '../../../lib/node/broker/transactions/types.ts'
 import type { StateRequest, StateResponse } from '../../../lib/node/coordinator/share/state/requests.ts'
+import type { ControllerRequest } from '../../../lib/node/controller/requests.ts'
+import { BrokerRegistration } from '../../../lib/node/membership/broker-registration.ts'
+import { ChangeBarrier } from '../../../lib/node/membership/change-barrier.ts'
+import { ClusterQuorum } from '../../../lib/node/quorum/quorum.ts'
 import type { MetadataImage } from '../../../lib/node/metadata/image.ts'
 import { MetadataLoader } from '../../../lib/node/quorum/metadata-loader.ts'
 import { RaftSender } from '../../../lib/node/quorum/raft-sender.ts'
@@ -72,6 +76,9 @@ export interface Probes {
   /** The active controller proposes records, which apply to `image`. */
   recordsProposed(records: readonly MetadataRecord[], image: MetadataImage): void
   metadataReplayed(image: MetadataImage): void
+  brokerRegistered(registration: BrokerRegistration): void
+  /** A broker may respond to the client of a change, which the metadata below `endOffset` includes. */
+  changeReturned(request: ControllerRequest, endOffset: Offset): void
   producerIdIssued(id: ProducerId): void
   /** The node has recorded the current run of another node. */
   peerConnected(id: NodeId): void
@@ -160,6 +167,19 @@ after(PeerRouter.prototype, 'serveReplicas', (_, [service]) =>
 )
 after(ProducerIds.prototype, 'next', (_, __, issuing) => onSuccess(issuing, (id) => report('producerIdIssued', id)))
 after(UncommittedState.prototype, 'entries', ({ image }, [records]) => report('recordsProposed', records, image))
+
+after(BrokerRegistration.prototype, 'register', (registration, _, registering) =>
+  onSuccess(registering, () => report('brokerRegistered', registration)),
+)
+const decidedEnds = new WeakMap<ControllerRequest, Offset>()
+after(ClusterQuorum.prototype, 'decide', (_, [request], deciding) =>
+  onSuccess(deciding, ({ endOffset }) => decidedEnds.set(request, endOffset)),
+)
+after(ChangeBarrier.prototype, 'forHandlers', (_, __, quorum) =>
+  after(quorum, 'request', (___, [request], changing) =>
+    onSuccess(changing, () => report('changeReturned', request, decidedEnds.get(request) ?? 0)),
+  ),
+)
 
 const followed = new WeakSet<MetadataLoader>()
 for (const name of ['commitTo', 'install'] as const)

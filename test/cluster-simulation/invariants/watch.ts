@@ -6,6 +6,7 @@ import { caches } from './caches.ts'
 import { Durability } from './durability.ts'
 import type { Fail, Invariants } from './internals.ts'
 import { lostLeaderships } from './leadership.ts'
+import { liveness } from './liveness.ts'
 import { logStates } from './log-state.ts'
 import { Metadata, uniqueProducerIds } from './metadata.ts'
 import { isrOrdering, markerOrdering, pollOrdering, raftOrdering, shareStateOrdering } from './ordering.ts'
@@ -17,7 +18,8 @@ import { segments } from './segments.ts'
 const sweepMs: Millis = 1000
 
 /** Installs the invariant checks. Must be called before the nodes start. */
-export function watchInvariants({ internals, later }: Scene, plan: Plan, fail: Fail): void {
+export function watchInvariants(scene: Scene, plan: Plan, fail: Fail): void {
+  const { internals, later } = scene
   const all: readonly Invariants[] = [
     internals,
     // These rules assume that the cluster has a single history.
@@ -31,6 +33,7 @@ export function watchInvariants({ internals, later }: Scene, plan: Plan, fail: F
           shareStateOrdering(fail),
           isrOrdering(internals, fail),
           lostLeaderships(internals, plan, fail),
+          liveness(scene, plan, fail),
         ]),
     raftOrdering(internals, fail),
     pollOrdering(internals, fail),

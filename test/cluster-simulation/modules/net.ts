@@ -96,7 +96,7 @@ export class Socket extends Duplex {
     const { network, events } = currentWorld()
     if (!target.isUp) return
     const open = currentWorld().network.ports.get(port)
-    if (open === undefined) {
+    if (open === undefined || network.rejects(this.#owner.machine, target)) {
       const refuse = (): void => void this.destroy(socketError('ECONNREFUSED', 'connect', port))
       events.after(network.delay(target, this.#owner.machine), refuse, this.#owner)
       return
@@ -105,6 +105,9 @@ export class Socket extends Duplex {
     accepted.remotePort = 30_000 + this.#owner.number
     accepted.#other = this
     accepted.#way = new Way(open.owner, this.#owner)
+    const connection = { from: this.#owner.machine, to: target, reset: () => accepted.resetByNetwork() }
+    network.connections.add(connection)
+    accepted.once('close', () => network.connections.delete(connection))
     network.send(accepted.#way, () => this.#connected(accepted))
     events.after(0, () => open.accept(accepted), open.owner)
   }

@@ -63,7 +63,7 @@ export class AdvisedOperator {
     const { nodes } = this.#scene.cluster
     const views = nodes.map(({ running }) => `${running?.quorum.leader} ${running?.quorum.image.epoch}`)
     if (new Set(views).size > 1) return 'the nodes follow different controllers'
-    const observer = nodes.find(({ isController, running }) => isController && !running?.quorum.status().isVoter)
+    const observer = nodes.find(({ isController, running }) => isController && !running?.quorum.raftStatus().isVoter)
     return observer && `node ${observer.id} is not a voter`
   }
 

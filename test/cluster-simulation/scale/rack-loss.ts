@@ -12,6 +12,7 @@ import { chaosClient } from '../../../lib/tools/chaos/clients.ts'
 import { random, SimulatedCluster, type SimulatedNode } from '../cluster.ts'
 import { current } from '../releases.ts'
 import { replicationConfigs, type Shape } from '../shape.ts'
+import type { Process } from '../world/process.ts'
 import { World } from '../world/world.ts'
 
 /** The messages from other nodes that each running node has received during a phase. */
@@ -45,10 +46,13 @@ export class Scenario {
   readonly #received = new Map<string, number>()
   #failure: Error | undefined
 
-  constructor(seed: number, nodes: number, configs: Readonly<Record<string, string>> = {}) {
+  /** `nodes` is the roles of each node, or the number of brokers, of which the first three are voters. */
+  constructor(seed: number, nodes: number | Shape['roles'], configs: Readonly<Record<string, string>> = {}) {
     const fail = (who: string, error: unknown): void => void (this.#failure ??= new Error(who, { cause: error }))
     this.world = new World(seed, (owner, error) => fail(owner.name, error))
-    const shape: Shape = { roles: Array.from({ length: nodes }, (_, at) => (at < 3 ? 'both' : 'broker')), replicas: 3 }
+    const roles =
+      typeof nodes === 'number' ? Array.from({ length: nodes }, (_, at) => (at < 3 ? 'both' : 'broker')) : nodes
+    const shape: Shape = { roles, replicas: 3 }
     this.cluster = new SimulatedCluster(
       this.world,
       shape,
@@ -84,6 +88,15 @@ export class Scenario {
       .map(({ machine }) => (1000 * (this.#received.get(machine.name) ?? 0)) / durationMs)
     const meanPerSecond = rates.reduce((sum, rate) => sum + rate) / rates.length
     return { durationMs, meanPerSecond, maxPerSecond: Math.max(...rates) }
+  }
+
+  /** Runs `work` in a process, and simulates until it has a result. */
+  async run<T>(process: Process, work: () => Promise<T>): Promise<T> {
+    let [result, isSettled] = [undefined, false]
+    const start = (): void => void (result = work()).catch(() => undefined).then(() => (isSettled = true))
+    this.world.events.after(0, start, process)
+    await this.until('the result', () => isSettled)
+    return result
   }
 
   pass(ms: Millis): Promise<Phase> {

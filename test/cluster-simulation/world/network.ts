@@ -1,6 +1,7 @@
 /**
  * Simulates TCP between machines. The bytes of a connection arrive in order or not at all, but different connections
- * can overtake each other. A cut link holds back data until it is healed.
+ * can overtake each other. A cut link holds back data until it is healed, whereas a rejecting link resets its
+ * connections and refuses new ones.
  */
 import type { Duplex } from 'node:stream'
 import type { Millis } from '../../../lib/common/ids.ts'
@@ -43,6 +44,15 @@ interface LinkFault {
   readonly extraMs?: () => Millis
   /** Larger writes are lost, and hold back the rest of their connection. */
   readonly maxBytes?: number
+  /** The connections that `from` opens are reset or refused. */
+  readonly rejects?: true
+}
+
+/** An established connection, which the machine `from` has opened. */
+interface Connection {
+  readonly from: Machine
+  readonly to: Machine
+  reset(): void
 }
 
 /** Maximum TCP retransmission timeout. */
@@ -55,6 +65,11 @@ export class Network {
   delayMs: Millis = 1
   /** Number of bytes that the send and receive buffers of a connection hold together before a writer blocks. */
   bufferBytes = 512 * 1024
+  readonly connections = new Set<Connection>()
+  /** The times at which a proxy between all nodes has stopped. */
+  readonly proxyStops: Millis[] = []
+  /** The machines whose proxy is down, once for each overlapping restart. */
+  readonly #unproxied = new Set<readonly Machine[]>()
   readonly #random: Seeded
   readonly #events: Events
   /** The active faults. Several may affect the same link. */
@@ -79,7 +94,8 @@ export class Network {
   /** Returns a random latency from one machine to another. */
   delay(from: Machine, to: Machine): Millis {
     const usual = (0.05 + this.#random.below(1000) / 1000) * this.delayMs * (this.#random.below(100) === 0 ? 10 : 1)
-    const { delayMs: more = 0, extraMs } = this.#faultsOf(from, to).find(({ delayMs }) => delayMs < Infinity) ?? {}
+    const { delayMs: more = 0, extraMs } =
+      this.#faultsOf(from, to).find(({ delayMs, rejects }) => delayMs < Infinity && !rejects) ?? {}
     if (extraMs !== undefined) return usual + extraMs()
     return more === 0 ? usual : usual + this.#random.below(2 * more)
   }
@@ -115,12 +131,38 @@ export class Network {
     return () => this.#heal(fault)
   }
 
+  /** Rejects the connections that one machine opens to another, like a firewall. Returns a function that ends this. */
+  reject(from: Machine, to: Machine): () => void {
+    const fault = { from, to, delayMs: 0, rejects: true } as const
+    this.#faults = [...this.#faults, fault]
+    this.#resetRejected()
+    return () => this.#heal(fault)
+  }
+
+  /** Stops a proxy through which these machines reach each other. Returns a function that restarts it. */
+  stopProxy(machines: readonly Machine[]): () => void {
+    this.proxyStops.push(this.#events.now)
+    this.#unproxied.add(machines)
+    this.#resetRejected()
+    return () => void this.#unproxied.delete(machines)
+  }
+
+  /** Whether a connection from one machine to the other is refused, although its port may be open. */
+  rejects(from: Machine, to: Machine): boolean {
+    const needsProxy = [...this.#unproxied].some((machines) => machines.includes(from) && machines.includes(to))
+    return needsProxy || this.#faultsOf(from, to).some(({ rejects }) => rejects)
+  }
+
+  #resetRejected(): void {
+    for (const { from, to, reset } of [...this.connections]) if (this.rejects(from, to)) reset()
+  }
+
   #drops({ from, to }: Way, bytes: number): boolean {
     if (this.isCut(from.machine, to.machine)) return true
     return this.#faultsOf(from.machine, to.machine).some(({ maxBytes = Infinity }) => bytes > maxBytes)
   }
 
-  /** Whether the link was cut or slow at any time after `since`. */
+  /** Whether the link was cut, slow or rejecting at any time after `since`. */
   wasDisturbed(from: Machine, to: Machine, since: Millis): boolean {
     return this.#faultsOf(from, to).length > 0 || (this.#healedAt.get(linkOf(from, to)) ?? -1) >= since
   }

@@ -3,9 +3,13 @@ import t from 'tap'
 import { assertMatch, between } from '../../support/assertions.ts'
 import { chooseSeed } from '../../support/seed.ts'
 import { loadSimulated } from '../bundle.ts'
-import type * as scenario from './scenario.ts'
+import type * as scenario from './exits.ts'
 
-const { timeToFence, resetConnections } = await loadSimulated<typeof scenario>('exits/scenario.ts', 'exits', [])
+const { timeToFence, resetConnections, restartProxy, handOverAfterRestarts } = await loadSimulated<typeof scenario>(
+  'liveness/exits.ts',
+  'exits',
+  [],
+)
 const seed = chooseSeed()
 
 for (const role of ['controller', 'voter', 'broker'])
@@ -16,4 +20,13 @@ for (const role of ['controller', 'voter', 'broker'])
 
 t.test('resetting 1,000 connections between live nodes fences no broker', async (t) => {
   assertMatch(t, await resetConnections(seed, 60), { resets: between(1000, Infinity), fenced: [] })
+})
+
+t.test('a refusal is distrusted while most peers are lost: restarts of a proxy fence no broker', async (t) => {
+  t.strictSame(await restartProxy(seed, 20, 20), [])
+})
+
+t.test('evidence does not outlive a restart: brokers shut down gracefully, and no handover fences them', async (t) => {
+  for (const restarted of ['brokers', 'all'])
+    t.strictSame(await handOverAfterRestarts(seed, restarted), ['shutDown', 'shutDown', 'shutDown'], restarted)
 })

@@ -1,0 +1,48 @@
+/** Changes wait for the leases of brokers, and for a controller. */
+import t from 'tap'
+import { between, assertMatch } from '../../support/assertions.ts'
+import { chooseSeed } from '../../support/seed.ts'
+import { loadSimulated } from '../bundle.ts'
+import type * as changes from './changes.ts'
+
+const scenes = await loadSimulated<typeof changes>('liveness/changes.ts', 'liveness', [])
+const seed = chooseSeed()
+/** With a lease, a broker forwards a change at once. Without one, it must first confirm its ACLs. */
+const leases = [{}, { 'broker.session.timeout.ms': '120000' }]
+
+t.test('a revocation waits for a broker that a firewall rejects, although it is fenced and disconnected', async (t) => {
+  for (const revoked of ['topic', 'permission', 'denial', 'password'])
+    for (const through of ['controller', 'third'])
+      for (const afterMs of [300, 6010]) {
+        const scene = { revoked, through, afterMs }
+        t.strictSame(await scenes.revokeBehindFirewall(seed, scene), { before: true, after: 0 }, JSON.stringify(scene))
+      }
+})
+
+t.test("another client's change waits for a quorum that returns after 40 seconds", async (t) => {
+  const rejections = {
+    unregisterBroker: ['BROKER_ID_NOT_REGISTERED'],
+    addRaftVoter: ['INVALID_REQUEST'],
+    removeRaftVoter: ['VOTER_NOT_FOUND'],
+  }
+  for (const configs of leases) {
+    const results = await scenes.changeWithoutQuorum(seed, { downMs: 40_000, isSamsa: false, configs })
+    for (const [name, result] of Object.entries(results))
+      assertMatch(t, result, { errors: rejections[name] ?? [], seconds: between(37, 45) }, name)
+  }
+})
+
+t.test("without a quorum, Samsa's client gets the reason in 5 seconds, and another within a minute", async (t) => {
+  for (const configs of leases)
+    for (const isSamsa of [true, false]) {
+      const results = await scenes.changeWithoutQuorum(seed, { downMs: 100_000, isSamsa, configs })
+      const seconds = isSamsa ? between(1, 5) : between(50, 59)
+      for (const [name, result] of Object.entries(results))
+        assertMatch(t, result, { errors: ['NOT_CONTROLLER'], seconds }, name)
+    }
+})
+
+t.test('a change is dropped if its client leaves while there is no quorum', async (t) => {
+  for (const configs of leases)
+    t.strictSame(await scenes.leaveWithoutQuorum(seed, configs), { hasController: true, isChanged: false })
+})
