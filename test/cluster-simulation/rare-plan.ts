@@ -51,23 +51,24 @@ export function withRareHistories(plan: Plan, seed: number): Plan {
 }
 
 /**
- * Adds refused connections. A dedicated controller rarely talks to a broker until it becomes active, so such a cluster
- * also gets early restarts and late handovers.
+ * Adds refused connections. A broker rarely talks to a dedicated controller that is not active, so a cluster with such
+ * controllers gets handovers long before and after restarts of its brokers.
  */
 function withRefusals(plan: Plan, seed: number, limits: FaultLimits): Plan {
   const choice = seeded(seed + 2 ** 28)
   const isRefusing = limits.shape.replicas > 1 && choice.below(plan.jobs.includes('administration') ? 1 : 3) === 0
-  const [early, late] = [
-    { ...limits, beginMs: 2000, endMs: durationMs / 3 },
-    { ...limits, beginMs: durationMs / 2 },
-  ]
+  const draw = (kind, role, beginMs, endMs) => {
+    const nodes = range(limits.shape.roles.length).filter((node) => limits.shape.roles[node] === role)
+    return { ...drawFault(choice, kind, { ...limits, beginMs, endMs }), node: choice.pick(nodes) }
+  }
   const added = [
     ...(isRefusing ? range(3) : []).map(() =>
       drawFault(choice, choice.pick(refusalKinds), { ...limits, beginMs: 5000 }),
     ),
     ...(plan.shape === 'dedicated controllers' ? range(3) : []).flatMap(() => [
-      drawFault(choice, choice.pick(['kill', 'new-leaders']), early),
-      { ...drawFault(choice, 'new-leaders', late), node: limits.shape.roles.indexOf('controller') + choice.below(3) },
+      draw('new-leaders', 'controller', 2000, 15_000),
+      draw('kill', 'broker', 10_000, 35_000),
+      draw('new-leaders', 'controller', 30_000, durationMs),
     ]),
   ]
   return { ...plan, faults: [...plan.faults, ...added] }

@@ -16,15 +16,12 @@ for (const delayMs of [0, 60])
   })
 
 for (const trouble of ['paused', 'dead'])
-  t.test(
-    `a ${trouble} broker delays changes by at most a lease until it is disconnected, and fails none`,
-    async (t) => {
-      const results = await makeChanges(seed, trouble)
-      t.strictSame(staleIn(results), [])
-      const delays = results.filter(({ tookMs }) => tookMs > 900).map(({ tookMs }) => Math.round(tookMs / 1000))
-      t.strictSame(delays, [1, 4], 'the first change waits a second, and a password waits a lease for each mechanism')
-    },
-  )
+  t.test(`a ${trouble} broker delays changes only until its lease has ended, and fails none`, async (t) => {
+    const results = await makeChanges(seed, trouble)
+    t.strictSame(staleIn(results), [])
+    const delays = results.filter(({ tookMs }) => tookMs > 900).map(({ tookMs }) => Math.round(tookMs / 1000))
+    t.strictSame(delays, [1, 1], 'the first change waits a second, and the first revocation for the rest of the lease')
+  })
 
 t.test('without the barrier, every kind of change is stale', async (t) => {
   const edit = {
