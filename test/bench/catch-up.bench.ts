@@ -11,6 +11,7 @@ import { parseArgs } from 'node:util'
 import { Admin } from '../../lib/client/index.ts'
 import { buildBatch } from '../../lib/protocol/records/batch-builder.ts'
 import { startCluster } from '../support/cluster-processes.ts'
+import { productDetectors } from '../support/failure-detectors.ts'
 import { range } from '../support/range.ts'
 import { createTopic, writeBatches } from '../support/topics.ts'
 import { cpuSeconds, settledCpuSeconds } from './target.ts'
@@ -29,6 +30,7 @@ const gigabytes = (batchCount * batch.length) / 1e9
 /** Returns the CPU seconds for each GB in each round. Node 2 leads, so the controller's work is not included. */
 async function measure(program: string): Promise<number[]> {
   const cluster = await startCluster({
+    detectors: productDetectors,
     program,
     roles: ['broker,controller', 'broker'],
     set: { 'min.insync.replicas': '1' },

@@ -16,6 +16,7 @@ import { connectTcp } from '../../lib/client/tcp.ts'
 import { systemClock, systemRandom } from '../../lib/common/system-deps.ts'
 import { freePort } from '../../lib/tools/local-cluster/port-search.ts'
 import { changeFeature, changeTopicAndUser } from '../support/changes-in-force.ts'
+import { productDetectors } from '../support/failure-detectors.ts'
 import { startCluster } from '../support/cluster-processes.ts'
 import { range } from '../support/range.ts'
 import { median } from './target.ts'
@@ -38,6 +39,7 @@ const clientOf = ({ port }) =>
 async function countStaleUses(): Promise<void> {
   const ports = [await freePort(), await freePort(), await freePort()]
   const cluster = await startCluster({
+    detectors: productDetectors,
     listenerOf: (id) => `SASL_PLAINTEXT://127.0.0.1:${ports[id - 1]}`,
     set: {
       'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
@@ -87,7 +89,10 @@ async function creationRate(cluster, clients: number, prefix: string): Promise<n
 }
 
 async function compareRates(peer: string): Promise<void> {
-  const clusters = [await startCluster(), await startCluster({ program: resolve(peer, 'bin/samsa.cjs') })]
+  const clusters = [
+    await startCluster({ detectors: productDetectors }),
+    await startCluster({ detectors: productDetectors, program: resolve(peer, 'bin/samsa.cjs') }),
+  ]
   for (const clients of [1, lanes]) {
     const rounds = []
     for (const round of range(8)) {

@@ -4,6 +4,7 @@ import { resolve } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { nodeAllocatorSettings } from '../../lib/node/start/process/garbage-collection.ts'
 import { runChild } from '../support/children.ts'
+import { productDetectors } from '../support/failure-detectors.ts'
 import { startCluster } from '../support/cluster-processes.ts'
 import type { Target } from './target.ts'
 import type { TlsListeners } from './tls-listeners.ts'
@@ -33,6 +34,7 @@ export interface Build {
 export async function startSamsa({ name, nodes, program, set, nodeArgs, runtime, tls }: Build): Promise<Cluster> {
   Object.assign(process.env, nodeAllocatorSettings)
   const cluster = await startCluster({
+    detectors: productDetectors,
     roles: Array.from({ length: nodes }, () => 'broker,controller'),
     program: resolve(program),
     runtime,

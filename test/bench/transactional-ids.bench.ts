@@ -11,6 +11,7 @@ import { findCoordinator } from '../../lib/protocol/schemas/10-find-coordinator.
 import { initProducerId } from '../../lib/protocol/schemas/22-init-producer-id.ts'
 import { listTransactions } from '../../lib/protocol/schemas/66-list-transactions.ts'
 import { startCluster } from '../support/cluster-processes.ts'
+import { productDetectors } from '../support/failure-detectors.ts'
 import { residentMegabytes } from '../support/memory.ts'
 import { until } from '../support/waiting.ts'
 import type { Wire } from '../support/wire.ts'
@@ -22,7 +23,7 @@ const { values: options } = parseArgs({
 const [ids, open] = [Number(options.ids), Number(options.open)]
 const requestsAtOnce = 500
 
-const cluster = await startCluster()
+const cluster = await startCluster({ detectors: productDetectors })
 const memory = (): string =>
   cluster.nodes
     .flatMap(({ running, pid }) => (running && pid !== undefined ? residentMegabytes(pid).toFixed(0) : []))

@@ -6,8 +6,8 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import t from 'tap'
-import { createCluster } from '../../lib/tools/testing/index.ts'
 import { until } from '../support/waiting.ts'
+import { createPatientCluster } from '../support/patient-cluster.ts'
 import { TruncatingTopic, uncleanTopicSettings } from './truncating-topic.ts'
 import { CommandReader, type Reader, SamsaReader } from './side-by-side.ts'
 
@@ -31,7 +31,7 @@ t.setTimeout(480_000 + minutes * 120_000 + outageMs)
 t.test(
   'the consumer reads the same records as the Java client after truncations, outages and topic recreation',
   async (t) => {
-    const cluster = await createCluster({ nodes: 3, topics: { t: uncleanTopicSettings } })
+    const cluster = await createPatientCluster({ nodes: 3, topics: { t: uncleanTopicSettings } })
     t.teardown(() => cluster.stop())
     const topic = new TruncatingTopic(cluster, 't')
     t.teardown(() => topic.close())

@@ -17,14 +17,14 @@ import { Mirror } from '../../lib/tools/mirror/mirror.ts'
 import { silentLogger } from '../../lib/node/start/process/logger.ts'
 import { systemClock } from '../../lib/common/system-deps.ts'
 import { program as streamProgram } from '../../lib/tools/streams/program.ts'
-import { createCluster } from '../../lib/tools/testing/index.ts'
 import { type Child, startChild } from '../support/children.ts'
+import { createPatientCluster } from '../support/patient-cluster.ts'
 import { program, removeFolder, temporaryFolder } from '../support/node-process.ts'
 import { until } from '../support/waiting.ts'
 import { TruncatingTopic, uncleanTopicSettings } from './truncating-topic.ts'
 import type { Reader } from './side-by-side.ts'
 
-const cluster = await createCluster({
+const cluster = await createPatientCluster({
   nodes: 3,
   topics: { t: uncleanTopicSettings, mirrored: { replicas: 3 }, streamed: { replicas: 3 } },
 })

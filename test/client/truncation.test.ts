@@ -4,8 +4,8 @@
  */
 import t, { type Test } from 'tap'
 import { Consumer, type ConsumerOptions, Producer, text } from '../../lib/client/index.ts'
-import { createCluster } from '../../lib/tools/testing/index.ts'
 import { assertMatch, containing } from '../support/assertions.ts'
+import { createPatientCluster } from '../support/patient-cluster.ts'
 import { until } from '../support/waiting.ts'
 import { TruncatingTopic, uncleanTopicSettings } from './truncating-topic.ts'
 
@@ -59,7 +59,7 @@ for (const groupProtocol of ['classic', 'consumer'] as const)
   t.test(
     `${groupProtocol}: consumers detect a truncation after an unclean election and read the new records`,
     async (t: Test) => {
-      const cluster = await createCluster({ nodes: 3, topics: { t: uncleanTopicSettings } })
+      const cluster = await createPatientCluster({ nodes: 3, topics: { t: uncleanTopicSettings } })
       t.teardown(() => cluster.stop())
       const topic = new TruncatingTopic(cluster, 't')
       t.teardown(() => topic.close())

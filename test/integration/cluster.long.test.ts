@@ -4,6 +4,7 @@
  */
 import t, { type Test } from 'tap'
 import { assertMatch } from '../support/assertions.ts'
+import { productDetectors } from '../support/failure-detectors.ts'
 import { withoutSignals } from '../support/children.ts'
 import { type ClusterNode, type Creation, startCluster } from '../support/cluster-processes.ts'
 import { until } from '../support/waiting.ts'
@@ -136,8 +137,10 @@ t.test(
   'a hung active controller is replaced and fenced, and rejoins when it resumes',
   { skip: withoutSignals },
   async (t) => {
-    const { controller } = three
-    const others = three.nodes.filter((node) => node !== controller)
+    const cluster = await startCluster({ detectors: productDetectors })
+    t.teardown(() => cluster.end())
+    const { controller } = cluster
+    const others = cluster.nodes.filter((node) => node !== controller)
     const load = new CreationLoad(others, 'h')
     await load.more(5)
     load.takeGap()
@@ -152,7 +155,7 @@ t.test(
       },
     )
     await load.stop()
-    await haveAll(t, three.nodes, load.acknowledged)
+    await haveAll(t, cluster.nodes, load.acknowledged)
   },
 )
 

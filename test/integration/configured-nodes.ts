@@ -3,6 +3,7 @@ import { cp } from 'node:fs/promises'
 import { Admin } from '../../lib/client/index.ts'
 import { freePort } from '../../lib/tools/local-cluster/port-search.ts'
 import { stdoutOf } from '../support/children.ts'
+import { patientDetectors } from '../support/failure-detectors.ts'
 import { ClusterNode } from '../support/cluster-processes.ts'
 import { runCommand } from '../support/commands.ts'
 import { removeFolder, temporaryFolder } from '../support/node-process.ts'
@@ -40,6 +41,7 @@ export async function createNodes(t, roles, settingsOf) {
         listeners: `${node.roles.includes('broker') ? `PLAINTEXT://127.0.0.1:${node.port},` : ''}CONTROLLER://${address(node)}`,
         'controller.listener.names': 'CONTROLLER',
         'log.dirs': node.dataDir,
+        ...patientDetectors,
         ...settingsOf(nodes),
         ...changes,
       },

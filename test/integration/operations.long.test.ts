@@ -8,7 +8,6 @@ import { stdoutOf } from '../support/children.ts'
 import { type ClusterProcesses, startCluster } from '../support/cluster-processes.ts'
 import { runCommand, untilCauseIsNamed } from '../support/commands.ts'
 import { until } from '../support/waiting.ts'
-import { patientDetectors } from '../support/failure-detectors.ts'
 
 /** Returns functions that run commands against the first broker. */
 function commandsFor(cluster: ClusterProcesses) {
@@ -29,7 +28,7 @@ async function started(t: Test, options: Parameters<typeof startCluster>[0]) {
 t.test('the restart checks wait for replicas and voters, and a lost quorum is never shown as healthy', async (t) => {
   const httpPorts = [await freePort(), await freePort(), await freePort()]
   const { cluster, run, ok, json, healthy } = await started(t, {
-    set: { ...patientDetectors, 'min.insync.replicas': '2' },
+    set: { 'min.insync.replicas': '2' },
     setOf: (id) => ({ 'samsa.http.listener': `http://127.0.0.1:${httpPorts[id - 1]}` }),
   })
   const get = async (id: number, path: string) => {
@@ -78,7 +77,6 @@ t.test('the restart checks wait for replicas and voters, and a lost quorum is ne
 t.test('a cluster shrinks with decommission and grows with rebalance', async (t) => {
   const { cluster, run, ok, json, healthy } = await started(t, {
     roles: Array.from({ length: 4 }, () => 'broker,controller'),
-    set: patientDetectors,
   })
   const brokersOf = async (topic: string): Promise<number[]> => {
     const { topics } = await cluster.node(1).metadata()
@@ -139,7 +137,6 @@ t.test('a cluster shrinks with decommission and grows with rebalance', async (t)
 t.test('decommissioning a dead broker moves all replicas that have a leader, and none of another broker', async (t) => {
   const { cluster, run, ok, json, healthy } = await started(t, {
     roles: ['broker,controller', 'broker', 'broker', 'broker', 'broker'],
-    set: patientDetectors,
   })
   const partitionsOn = async (id: number, topic: string): Promise<number[]> => {
     const { topics } = await cluster.node(1).metadata()
@@ -170,7 +167,6 @@ t.test('dedicated brokers and a dedicated controller', async (t) => {
   }
   const { cluster, run, ok, json } = await started(t, {
     roles: ['broker', 'broker', 'controller'],
-    set: patientDetectors,
     setOf: (id) => (id === 3 ? {} : brokerSettings),
   })
   const peer = (id: number): string => `127.0.0.1:${cluster.node(id).peerPort}`

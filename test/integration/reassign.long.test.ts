@@ -10,8 +10,8 @@ import { latestTimestamp, listOffsets } from '../../lib/client/admin/offsets.ts'
 import { BatchingProducer } from '../../lib/client/producer/producer.ts'
 import { connectTcp } from '../../lib/client/tcp.ts'
 import { systemClock, systemRandom } from '../../lib/common/system-deps.ts'
-import { createCluster } from '../../lib/tools/testing/index.ts'
 import { assertMatch } from '../support/assertions.ts'
+import { createPatientCluster } from '../support/patient-cluster.ts'
 import { stdoutOf } from '../support/children.ts'
 import { runCommand } from '../support/commands.ts'
 import { type ClusterProcesses, startCluster } from '../support/cluster-processes.ts'
@@ -267,7 +267,7 @@ t.test(
 )
 
 t.test('commands account for a replica that is being added to a stopped broker', async (t) => {
-  const cluster = await createCluster({ nodes: 3, topics: { t: { partitions: 1 } } })
+  const cluster = await createPatientCluster({ nodes: 3, topics: { t: { partitions: 1 } } })
   t.teardown(() => cluster.stop())
   const run = (words: string, input = '') =>
     runCommand(words.split(' '), { input, env: { SAMSA_BOOTSTRAP: cluster.bootstrap } })

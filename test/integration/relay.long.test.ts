@@ -9,10 +9,12 @@ import { zeroUuid } from '../../lib/common/ids.ts'
 import { metadata } from '../../lib/protocol/schemas/03-metadata.ts'
 import { createAcls } from '../../lib/protocol/schemas/30-create-acls.ts'
 import { startCluster } from '../support/cluster-processes.ts'
+import { productDetectors } from '../support/failure-detectors.ts'
 import { until } from '../support/waiting.ts'
 import { Wire } from '../support/wire.ts'
 
 const cluster = await startCluster({
+  detectors: productDetectors,
   roles: ['controller', 'broker', 'broker'],
   set: {
     'chaos.enabled': 'true',

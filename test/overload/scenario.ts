@@ -3,6 +3,7 @@ import { deepStrictEqual } from 'node:assert'
 import * as schemas from '../../lib/protocol/schemas/index.ts'
 import { freePort } from '../../lib/tools/local-cluster/port-search.ts'
 import { startCluster } from '../support/cluster-processes.ts'
+import { productDetectors } from '../support/failure-detectors.ts'
 import type { TurnMeter } from '../support/counting/turn-meter.ts'
 import { until } from '../support/waiting.ts'
 import { changingSteps, creationSteps, deletionSteps, describingSteps, movingSteps } from './admin-steps.ts'
@@ -106,6 +107,7 @@ function problemsOf({ id, running, log }): string {
 export async function* measureSteps(turnMeter: TurnMeter, configs = {}) {
   meter = turnMeter
   processes = await startCluster({
+    detectors: productDetectors,
     ...meter.nodeOptions,
     set: { ...largeClusterConfigs, ...frequentJobs, 'chaos.enabled': 'true', ...configs },
     setOf: (id) => ({ 'samsa.http.listener': `http://127.0.0.1:${httpPorts[id - 1]}` }),

@@ -4,6 +4,7 @@
  */
 import { rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { patientDetectors } from './failure-detectors.ts'
 import { keepingRecords } from './retention.ts'
 import { nodeFlags } from '../../lib/node/start/process/garbage-collection.ts'
 import { systemRandom } from '../../lib/common/system-deps.ts'
@@ -20,6 +21,8 @@ import { holdPorts, portsOf } from '../../lib/tools/local-cluster/port-reservati
 export interface ClusterOptions {
   /** Roles of nodes 1, 2, …. The default is three combined nodes. The controllers are the initial voters. */
   readonly roles?: readonly string[]
+  /** The timeouts of the failure detectors. The default is `patientDetectors`. */
+  readonly detectors?: Readonly<Record<string, string>>
   /** Additional configs for every node. */
   readonly set?: Readonly<Record<string, string>>
   /** Returns additional configs for one node. */
@@ -262,6 +265,7 @@ function lastActiveEpoch(log: string): number {
 export async function startCluster(options: ClusterOptions = {}): Promise<ClusterProcesses> {
   const {
     roles = ['broker,controller', 'broker,controller', 'broker,controller'],
+    detectors = patientDetectors,
     set = {},
     setOf = () => ({}),
   } = options
@@ -269,7 +273,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   const nodes: ClusterNode[] = []
   for (const [i, role] of roles.entries())
     nodes.push(new ClusterNode(i + 1, role, { port: await freePort(), peerPort: await freePort() }, folder, options))
-  const cluster = new ClusterProcesses(folder, nodes, (id) => keepingRecords({ ...set, ...setOf(id) }))
+  const cluster = new ClusterProcesses(folder, nodes, (id) => keepingRecords({ ...detectors, ...set, ...setOf(id) }))
   await cluster.configure()
   await Promise.all(nodes.map((node) => node.begin()))
   try {

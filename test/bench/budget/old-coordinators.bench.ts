@@ -11,6 +11,7 @@ import { parseArgs } from 'node:util'
 import { Admin, Producer } from '../../../lib/client/index.ts'
 import { offsetCommit } from '../../../lib/protocol/schemas/08-offset-commit.ts'
 import { type ClusterNode, startCluster } from '../../support/cluster-processes.ts'
+import { productDetectors } from '../../support/failure-detectors.ts'
 import { range } from '../../support/range.ts'
 import { until } from '../../support/waiting.ts'
 import { Wire } from '../../support/wire.ts'
@@ -22,7 +23,7 @@ const { values } = parseArgs({ options: { days: { type: 'string', default: '30' 
 const hours = Number(values.days) * 24
 // With one partition, a single failover must load the whole history.
 const set = { 'offsets.topic.num.partitions': '1', 'transaction.state.log.num.partitions': '1' }
-const cluster = await startCluster({ set })
+const cluster = await startCluster({ detectors: productDetectors, set })
 const bootstrapServers = cluster.nodes.map(({ port }) => `127.0.0.1:${port}`).join(',')
 const admin = new Admin({ bootstrapServers })
 const producers = range(10).map((id) => new Producer({ bootstrapServers, transactionalId: `copier-${id}` }))

@@ -20,6 +20,7 @@ import { createTopics } from '../../../lib/protocol/schemas/19-create-topics.ts'
 import { alterPartitionReassignments } from '../../../lib/protocol/schemas/45-alter-partition-reassignments.ts'
 import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
 import { startCluster } from '../../support/cluster-processes.ts'
+import { productDetectors } from '../../support/failure-detectors.ts'
 import { peakResidentMegabytes } from '../../support/memory.ts'
 import { range } from '../../support/range.ts'
 import { Wire } from '../../support/wire.ts'
@@ -38,6 +39,7 @@ setInterval(() => (batch = batchOf(batchBytes)), 2000)
 const urls = await Promise.all(range(3).map(async () => `http://127.0.0.1:${await freePort()}`))
 Object.assign(process.env, nodeAllocatorSettings)
 const cluster = await startCluster({
+  detectors: productDetectors,
   set: { 'samsa.memory.bytes': String(megabytes << 20), 'log.cleaner.backoff.ms': '1000' },
   setOf: (id) => ({ 'samsa.http.listener': urls[id - 1] }),
   // Node.js chooses this heap limit in a container of that size.

@@ -9,8 +9,8 @@ import {
   type ShareConsumerOptions,
   text,
 } from '../../../lib/client/index.ts'
-import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { until } from '../../support/waiting.ts'
+import { createPatientCluster } from '../../support/patient-cluster.ts'
 
 /** The lock duration of all groups, which is the shortest that a broker allows. */
 export const lockMs = 1000
@@ -24,7 +24,7 @@ export async function startQueues(t: Test, nodes = 1, configs: Record<string, st
     'group.share.min.session.timeout.ms': 1000,
     ...configs,
   }
-  const cluster = await createCluster({ nodes, set })
+  const cluster = await createPatientCluster({ nodes, set })
   const bootstrapServers = cluster.bootstrap
   const admin = new Admin({ bootstrapServers })
   const producer = new Producer({ bootstrapServers, lingerMs: 0, headers: bytes })

@@ -7,8 +7,8 @@ import { openRegistry } from '../../../lib/client/schemas/open-registry.ts'
 import { connectTcp } from '../../../lib/client/tcp.ts'
 import { systemClock, systemRandom } from '../../../lib/common/system-deps.ts'
 import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
-import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { assertMatch, assertRejects, containing } from '../../support/assertions.ts'
+import { createPatientCluster } from '../../support/patient-cluster.ts'
 import { askAt, nodeWithHttp } from '../../web/http/node-http.ts'
 import { avro } from './support.ts'
 
@@ -60,7 +60,7 @@ t.test('serves the API on the HTTP port and on its own port, and creates the top
 t.test(
   'is read-only if another registry wrote the last record of the topic, until a takeover is requested',
   async (t) => {
-    const cluster = await createCluster({
+    const cluster = await createPatientCluster({
       topics: { _schemas: { partitions: 1, config: { 'cleanup.policy': 'compact' } } },
     })
     t.teardown(() => cluster.stop())
@@ -90,7 +90,7 @@ t.test(
 )
 
 t.test('does not store schemas in a topic whose records expire', async (t) => {
-  const cluster = await createCluster({ topics: { _schemas: { partitions: 1 } } })
+  const cluster = await createPatientCluster({ topics: { _schemas: { partitions: 1 } } })
   t.teardown(() => cluster.stop())
   await assertRejects(t, openRegistry(connect(t, cluster.brokers)).register('s', { schema: '"int"' }), {
     code: 50001,
@@ -99,7 +99,7 @@ t.test('does not store schemas in a topic whose records expire', async (t) => {
 })
 
 t.test('reports an error if the brokers do not support registry requests, as with Apache Kafka', async (t) => {
-  const cluster = await createCluster()
+  const cluster = await createPatientCluster()
   t.teardown(() => cluster.stop())
   const client = connect(t, cluster.brokers)
   const { request } = Connection.prototype
@@ -120,7 +120,7 @@ t.test('reports an error if the brokers do not support registry requests, as wit
 t.test(
   'assigns distinct ids to concurrent registrations, and does not lose them when the leader is killed',
   async (t) => {
-    const cluster = await createCluster({ nodes: 3 })
+    const cluster = await createPatientCluster({ nodes: 3 })
     t.teardown(() => cluster.stop())
     const clients = cluster.brokers.map(() => openRegistry(connect(t, cluster.brokers), undefined, 120_000))
     const schemas = Array.from({ length: 90 }, (_, index) => avro(`f${index}`))

@@ -4,8 +4,8 @@ import { Admin, ShareConsumer } from '../../../lib/client/index.ts'
 import { buildBatch } from '../../../lib/protocol/records/batch-builder.ts'
 import { dumpLog } from '../../../lib/protocol/schemas/10003-dump-log.ts'
 import { verifyLog } from '../../../lib/protocol/schemas/10004-verify-log.ts'
-import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { range } from '../../support/range.ts'
+import { createPatientCluster } from '../../support/patient-cluster.ts'
 import { createTopic, fetchOnce, readPartition, writeBatches } from '../../support/topics.ts'
 import { until } from '../../support/waiting.ts'
 import { Wire } from '../../support/wire.ts'
@@ -23,7 +23,7 @@ Buffer.allocUnsafeSlow = (bytes) => {
 }
 
 const set = { 'samsa.tail.cache.bytes': 0, 'min.insync.replicas': 1, 'log.cleaner.backoff.ms': 50 }
-const cluster = await createCluster({ nodes: 2, set })
+const cluster = await createPatientCluster({ nodes: 2, set })
 const bootstrapServers = cluster.bootstrap
 const admin = new Admin({ bootstrapServers })
 const wire = await Wire.open(Number(cluster.brokers[0].split(':')[1]))

@@ -7,8 +7,9 @@ import { readRanges, wholeRanges } from '../../../lib/client/consumer/ranges.ts'
 import { Admin, Producer } from '../../../lib/client/index.ts'
 import { createBackup } from '../../../lib/tools/backup/create.ts'
 import { FolderStore } from '../../../lib/tools/backup/stores/folder-store.ts'
-import { type ClusterOptions, createCluster } from '../../../lib/tools/testing/index.ts'
+import type { ClusterOptions } from '../../../lib/tools/testing/index.ts'
 import { runCommand } from '../../support/commands.ts'
+import { createPatientCluster } from '../../support/patient-cluster.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 
 /** The configs with which a topic is compacted as soon as possible. */
@@ -71,7 +72,7 @@ export async function recordsOf(client: Cluster, topic: string) {
 
 /** Starts a cluster in this process, with clients that end with the test. */
 export async function start(t: Test, options: ClusterOptions = {}) {
-  const cluster = await createCluster(options)
+  const cluster = await createPatientCluster(options)
   const address = { bootstrapServers: cluster.bootstrap }
   const [client, admin, producer] = [openCluster(address), new Admin(address), new Producer(address)]
   t.teardown(() => client.close())

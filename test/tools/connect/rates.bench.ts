@@ -8,6 +8,7 @@ import { resolve } from 'node:path'
 import { Admin } from '../../../lib/client/index.ts'
 import { cpuSeconds } from '../../bench/target.ts'
 import { startCluster } from '../../support/cluster-processes.ts'
+import { productDetectors } from '../../support/failure-detectors.ts'
 import { until } from '../../support/waiting.ts'
 import { startPostgres } from './databases.ts'
 import { taskTexts } from './source-tasks.ts'
@@ -20,7 +21,7 @@ if (server === undefined) throw new Error('PostgreSQL is not installed.')
 const database = await server.connect()
 await database.run("alter system set wal_sender_timeout = '60s'")
 await database.run('select pg_reload_conf()')
-const cluster = await startCluster()
+const cluster = await startCluster({ detectors: productDetectors })
 const bootstrap = cluster.nodes.map(({ port }) => `127.0.0.1:${port}`).join()
 const admin = new Admin({ bootstrapServers: bootstrap })
 

@@ -10,6 +10,7 @@ import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
 import { Admin } from '../../../lib/client/index.ts'
 import { cpuSeconds } from '../../bench/target.ts'
 import { startChild } from '../../support/children.ts'
+import { productDetectors } from '../../support/failure-detectors.ts'
 import { startCluster } from '../../support/cluster-processes.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { until } from '../../support/waiting.ts'
@@ -38,7 +39,7 @@ await database.run(
   `insert into items select id, 'name ' || id, id / 100.0, now(), repeat('x', 100) from generate_series(1, ${rows}) id`,
 )
 await database.run('analyze items')
-const cluster = await startCluster()
+const cluster = await startCluster({ detectors: productDetectors })
 const bootstrap = cluster.nodes.map(({ port }) => `127.0.0.1:${port}`).join()
 const admin = new Admin({ bootstrapServers: bootstrap })
 const folder = await temporaryFolder()

@@ -3,12 +3,15 @@ import { connect, type Socket } from 'node:net'
 import { type Consumer, type ISocketFactory, Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
 import { Consumer as SamsaConsumer } from '../../../lib/client/index.ts'
-import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { assertMatch, assertRejects } from '../../support/assertions.ts'
+import { createPatientCluster } from '../../support/patient-cluster.ts'
 import { until } from '../../support/waiting.ts'
 
 const brokerResource = 4
-const cluster = await createCluster({ nodes: 3, topics: { orders: { config: { 'retention.ms': '7d' } }, teas: {} } })
+const cluster = await createPatientCluster({
+  nodes: 3,
+  topics: { orders: { config: { 'retention.ms': '7d' } }, teas: {} },
+})
 t.teardown(() => cluster.stop())
 
 /** Creates a separate client, so that it has its own connections. */

@@ -1,12 +1,13 @@
 /** Tests `at()` of a test cluster, with kafkajs as the client. */
 import { Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
-import { createCluster, type CrashPoint } from '../../../lib/tools/testing/index.ts'
+import type { CrashPoint } from '../../../lib/tools/testing/index.ts'
 import { assertRejects } from '../../support/assertions.ts'
+import { createPatientCluster } from '../../support/patient-cluster.ts'
 import { until, within } from '../../support/waiting.ts'
 
 const topics = { invoices: { partitions: 3 }, orders: { partitions: 1 } }
-const cluster = await createCluster({ nodes: 3, topics })
+const cluster = await createPatientCluster({ nodes: 3, topics })
 const kafka = new Kafka({
   brokers: cluster.brokers,
   logLevel: logLevel.NOTHING,
@@ -81,7 +82,7 @@ t.test('a cancelled trigger has no effect, and stopping a cluster cancels its tr
   await trigger.cancel()
   await send('orders')
   t.equal(await trigger.done, 1)
-  const other = await createCluster()
+  const other = await createPatientCluster()
   const { done } = await other.at('after-fetch:drop')
   await other.stop()
   t.equal(await within('the end of the trigger', done), 0)

@@ -1,8 +1,8 @@
 /** Tests that a topics file can be applied by several processes at the same time. */
 import t from 'tap'
 import { executePlan, planFor } from '../../../lib/tools/topics-file/apply.ts'
+import { createPatientCluster } from '../../support/patient-cluster.ts'
 import { parseTopics } from '../../../lib/tools/topics-file/parse.ts'
-import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { queryNodes } from '../../../lib/tools/local-cluster/node-client.ts'
 import { openCluster } from '../../../lib/client/api/open-cluster.ts'
 import { start } from '../backup/support.ts'
@@ -12,7 +12,7 @@ const declare = (topics: object) =>
   parseTopics(JSON.stringify({ topics })).topics.map((topic) => ({ ...topic, where: 'file' }))
 
 t.test('a step succeeds if another process has made the same change since it was planned', async (t) => {
-  const running = await createCluster({ topics: { grown: { partitions: 1 }, old: {} } })
+  const running = await createPatientCluster({ topics: { grown: { partitions: 1 }, old: {} } })
   t.teardown(() => running.stop())
   const [host, port] = running.bootstrap.split(':')
   await queryNodes([{ host, port: Number(port) }], timeoutMs, async (cluster) => {
@@ -32,7 +32,7 @@ t.test('a step succeeds if another process has made the same change since it was
 })
 
 t.test('a run that finds nothing to change warns of a broker that does not have the topic', async (t) => {
-  const running = await createCluster({ nodes: 3, topics: { orders: {} } })
+  const running = await createPatientCluster({ nodes: 3, topics: { orders: {} } })
   // An empty cluster plays the broker that is behind.
   const { client: behind } = await start(t)
   const cluster = openCluster({ bootstrapServers: running.bootstrap })

@@ -7,12 +7,12 @@ import { clientDeps } from '../../../lib/client/api/open-cluster.ts'
 import { silentLogger } from '../../../lib/node/start/process/logger.ts'
 import { produce } from '../../../lib/protocol/schemas/00-produce.ts'
 import { parseAddresses } from '../../../lib/tools/cli/shared/with-cluster.ts'
-import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { HttpListener } from '../../../lib/web/http/listener.ts'
 import { HttpServer } from '../../../lib/web/http/server.ts'
 import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
 import { batchOf, createTopic, testNode } from '../../node/server/node.ts'
 import { chooseSeed, rounds, seeded } from '../../support/seed.ts'
+import { createPatientCluster } from '../../support/patient-cluster.ts'
 import { until } from '../../support/waiting.ts'
 import { askAt } from './node-http.ts'
 
@@ -46,7 +46,7 @@ t.test('a backlog of 10,000 batches takes at most 20 polls', async (t) => {
 
 t.test('no record is skipped or committed early, despite abandoned polls, seeks and kills', async (t) => {
   const random = seeded(chooseSeed())
-  const cluster = await createCluster({ nodes: 3 })
+  const cluster = await createPatientCluster({ nodes: 3 })
   t.teardown(() => cluster.stop())
   const site = { bootstrap: () => parseAddresses(cluster.bootstrap), allowedHosts: [], node: undefined }
   const listener = new HttpListener(

@@ -6,12 +6,12 @@ import t from 'tap'
 import { Admin, Consumer, Producer, text, TransactionError } from '../../../../lib/client/index.ts'
 import { errorCode } from '../../../../lib/common/errors.ts'
 import { describeTransactions } from '../../../../lib/protocol/schemas/65-describe-transactions.ts'
-import { createCluster } from '../../../../lib/tools/testing/index.ts'
 import { assertRejects } from '../../../support/assertions.ts'
+import { createPatientCluster } from '../../../support/patient-cluster.ts'
 import { until } from '../../../support/waiting.ts'
 import { Wire } from '../../../support/wire.ts'
 
-const cluster = await createCluster({
+const cluster = await createPatientCluster({
   nodes: 3,
   set: {
     'min.insync.replicas': 2,
@@ -108,7 +108,7 @@ t.test('a crashed producer blocks consumers only until its transaction times out
 })
 
 t.test('a producer whose transactional id has expired reports that it must be replaced', async (t) => {
-  const small = await createCluster({
+  const small = await createPatientCluster({
     topics: { orders: { partitions: 1 } },
     set: {
       'transactional.id.expiration.ms': 60_000,

@@ -11,8 +11,8 @@ import { createTopics } from '../../../../lib/protocol/schemas/19-create-topics.
 import { fetch } from '../../../../lib/protocol/schemas/01-fetch.ts'
 import { produce } from '../../../../lib/protocol/schemas/00-produce.ts'
 import { describeClientQuotas } from '../../../../lib/protocol/schemas/48-describe-client-quotas.ts'
-import { createCluster } from '../../../../lib/tools/testing/index.ts'
 import { startNodeProcess } from '../../../support/node-process.ts'
+import { createPatientCluster } from '../../../support/patient-cluster.ts'
 import { createTopic, writeBatches } from '../../../support/topics.ts'
 import { until } from '../../../support/waiting.ts'
 import { Wire } from '../../../support/wire.ts'
@@ -119,7 +119,7 @@ t.test('a node enforces every type of quota', async (t) => {
 })
 
 t.test('the mutation quota applies to the whole cluster', async (t) => {
-  const cluster = await createCluster({ nodes: 2, set: { 'controller.quota.window.num': 1 } })
+  const cluster = await createPatientCluster({ nodes: 2, set: { 'controller.quota.window.num': 1 } })
   t.teardown(() => cluster.stop())
   const wires = await Promise.all(cluster.brokers.map((broker) => Wire.open(Number(broker.split(':')[1]))))
   t.teardown(() => wires.forEach((wire) => wire.close()))

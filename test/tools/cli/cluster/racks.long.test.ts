@@ -4,13 +4,11 @@ import { assertMatch, containing } from '../../../support/assertions.ts'
 import { startCluster } from '../../../support/cluster-processes.ts'
 import { runCommand } from '../../../support/commands.ts'
 import { until } from '../../../support/waiting.ts'
-import { patientDetectors } from '../../../support/failure-detectors.ts'
 
 const cluster = await startCluster({
   roles: ['broker,controller', 'broker,controller', 'broker,controller', 'broker'],
   set: {
     'min.insync.replicas': '2',
-    ...patientDetectors,
     'samsa.slow.broker.handling.enable': 'false',
   },
   setOf: (id) => ({ 'broker.rack': 'abca'[id - 1] }),

@@ -8,8 +8,9 @@ import kafkajs from 'kafkajs'
 import t from 'tap'
 import { alterReassignments } from '../../../../lib/client/admin/reassignments.ts'
 import { openCluster } from '../../../../lib/client/api/open-cluster.ts'
-import { type Cluster, createCluster } from '../../../../lib/tools/testing/index.ts'
+import type { Cluster } from '../../../../lib/tools/testing/index.ts'
 import { runCommand } from '../../../support/commands.ts'
+import { createPatientCluster } from '../../../support/patient-cluster.ts'
 import { chooseSeed, repeatRoundCommand, rounds, type Seeded, seeded } from '../../../support/seed.ts'
 import { until } from '../../../support/waiting.ts'
 
@@ -128,7 +129,7 @@ t.test('exit code 0 means that another client sees the declared state, and one l
   for (let seed = chooseSeed(); seed < chooseSeed() + count; seed++) {
     const [random, cluster] = [
       seeded(seed),
-      await createCluster({ nodes: ids.length, set: { 'auto.create.topics.enable': false } }),
+      await createPatientCluster({ nodes: ids.length, set: { 'auto.create.topics.enable': false } }),
     ]
     let problem = ''
     try {
