@@ -19,6 +19,7 @@ const exceptions = [
   { path: /^docs\/failover\.png$/, maxBytes: 400_000 },
   { path: /^docs\/reference\/commands\.md$/, maxBytes: 150_000 },
   { path: /^test\/client\/explain\/recordings\/[\w-]+\.json\.gz$/, maxBytes: 50_000 },
+  { path: /^test\/compat\/kafka\/responses\.jsonl\.gz$/, maxBytes: 50_000 },
 ]
 
 /** Returns the files that Git tracks, so that a user's own files in the clone are ignored. Without Git, returns all. */

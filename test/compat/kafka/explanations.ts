@@ -13,6 +13,9 @@ export interface Explanation {
   readonly kafka?: RegExp
 }
 
+/** Matches the fields that contain text for people. */
+export const textFields = /(rrorMessage|documentation|statusDetail)$/
+
 export const explanations: readonly Explanation[] = [
   { row: 'Kerberos and delegation tokens', step: /ApiVersions/, field: /^apiKeys\[(38|39|40|41)\]/ },
   { row: 'UnregisterController', step: /ApiVersions/, field: /^apiKeys\[94\]/ },
@@ -27,7 +30,7 @@ export const explanations: readonly Explanation[] = [
   {
     row: 'wording of messages',
     step: /./,
-    field: /(rrorMessage|documentation|statusDetail)$/,
+    field: textFields,
     samsa: /^"/,
     kafka: /^"/,
   },
@@ -57,3 +60,9 @@ export const explanations: readonly Explanation[] = [
 
 export const explains = (explanation: Explanation, difference: Difference): boolean =>
   (['step', 'field', 'samsa', 'kafka'] as const).every((key) => explanation[key]?.test(String(difference[key])) ?? true)
+
+/** Returns the differences without an explanation, and the explanations that match no difference. */
+export const judge = (differences: readonly Difference[]) => ({
+  unexplained: differences.filter((difference) => !explanations.some((entry) => explains(entry, difference))),
+  obsolete: explanations.filter((entry) => !differences.some((difference) => explains(entry, difference))),
+})
