@@ -2,6 +2,7 @@
 import { join } from 'node:path'
 import t from 'tap'
 import { assertMatch } from '../../../support/assertions.ts'
+import { patientDetectors, setOptions } from '../../../support/failure-detectors.ts'
 import { runCommand } from '../../../support/commands.ts'
 import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 import { until } from '../../../support/waiting.ts'
@@ -43,7 +44,7 @@ t.test('explain shows each leader change and its cause', async (t) => {
     await run('down', '--wipe', '--grace', '2')
     await removeFolder(folder)
   })
-  await must('up', '--port', '0')
+  await must('up', '--port', '0', ...setOptions(patientDetectors).split(' '))
   const begun = Date.now()
   await must('topic', 'create', 'orders', '--partitions', '2')
   const first = await explained('orders')

@@ -3,6 +3,7 @@ import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
 import { assertMatch } from '../../../support/assertions.ts'
+import { patientDetectors, setOptions } from '../../../support/failure-detectors.ts'
 import { stdoutOf } from '../../../support/children.ts'
 import { runCommand } from '../../../support/commands.ts'
 import { program, removeFolder, samsa, temporaryFolder } from '../../../support/node-process.ts'
@@ -18,7 +19,7 @@ t.test('copies of a cluster that was saved during writes contain all acknowledge
     await run('down --wipe --grace 1')
     await removeFolder(home)
   })
-  await must('up --nodes 3 --port 0')
+  await must(`up --nodes 3 --port 0 ${setOptions(patientDetectors)}`)
   await must('topic create orders')
   await must('produce orders', 'coffee\ntea\n')
   await must('consume orders --group shop --max 1')

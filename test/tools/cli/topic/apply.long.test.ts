@@ -3,6 +3,7 @@ import { readFile, realpath, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
 import { assertMatch, assertRejects, containing } from '../../../support/assertions.ts'
+import { patientDetectors, setOptions } from '../../../support/failure-detectors.ts'
 import { runCommand } from '../../../support/commands.ts'
 import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 import { until } from '../../../support/waiting.ts'
@@ -20,7 +21,7 @@ t.before(async () => {
   const topics = Array.from({ length: 200 }, (_, i) => `  t${i}: { partitions: ${1 + (i % 3)} }\n`).join('')
   const text = `defaults: { replicas: 5, config: { retention.ms: 7d, segment.ms: 1d } }\ntopics:\n${topics}`
   await writeFile(join(folder, 'topics.yaml'), text)
-  const { code, out } = await run('up --port 0 --topics topics.yaml')
+  const { code, out } = await run(`up --port 0 --topics topics.yaml ${setOptions(patientDetectors)}`)
   t.equal(code, 0, out)
   assertMatch(t, out, containing('Using only 3 replicas for t0, t1, t2, t3 and 196 others: the cluster has 3 brokers.'))
 })
