@@ -37,12 +37,12 @@ const clock: Clock = {
 const resources: Record<string, number> = {}
 const hook = createHook({ init: (_, type) => (resources[type] = (resources[type] ?? 0) + 1) })
 
-/** Returns the number of calls of each function since the last call of this function. */
+/** Returns the number of calls of each function since the last call of this function, apart from Node.js's own. */
 function takeCalls(): (readonly [string, number])[] {
   const calls: (readonly [string, number])[] = []
   session.post('Profiler.takePreciseCoverage', (_, { result }) => {
     // Callbacks would be counted as calls of the next round.
-    for (const { functions } of result)
+    for (const { functions } of result.filter(({ url }) => url.startsWith('file:')))
       for (const { functionName, ranges } of functions) calls.push([functionName, ranges[0]?.count ?? 0])
   })
   return calls

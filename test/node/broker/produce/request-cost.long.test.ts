@@ -1,6 +1,6 @@
 /**
  * Limits the work for one Produce or Fetch, which determines its CPU time (docs/adr/0005-push-replication.md). The
- * test counts calls instead of measuring time, so it does not depend on the speed of the machine.
+ * test counts Samsa's calls instead of measuring time, so it depends on neither the machine nor the version of Node.js.
  */
 import { once } from 'node:events'
 import { join } from 'node:path'
@@ -78,10 +78,10 @@ async function write(count: number, batch): Promise<void> {
 }
 
 /**
- * The socket reads of a Produce whose frames arrive whole, and the calls that each further read adds. The kernel splits
- * more frames on a busy machine. The leader reads the request and two acknowledgements.
+ * The read buffers of a Produce whose frames arrive whole, and the calls that each further buffer adds. The kernel
+ * splits more frames on a busy machine. The leader reads the request and two acknowledgements.
  */
-const socketReads = { leader: { expected: 3, calls: 18 }, follower: { expected: 1, calls: 10 } }
+const socketReads = { leader: { expected: 3, calls: 26 }, follower: { expected: 1, calls: 12 } }
 
 /** Returns the calls per request on all nodes, and the functions that the leader runs for most requests. */
 async function countCalls(count: number, send: (count: number) => Promise<void>) {
@@ -95,7 +95,7 @@ async function countCalls(count: number, send: (count: number) => Promise<void>)
   const onLeader = calls[leaderIndex].filter(([, times]) => times > count / 2)
   const forSplitFrames = calls.map((ofNode, index) => {
     const read = index === leaderIndex ? socketReads.leader : socketReads.follower
-    const reads = ofNode.reduce((sum, [name, times]) => sum + (name === 'onStreamRead' ? times : 0), 0) / count
+    const reads = ofNode.reduce((sum, [name, times]) => sum + (name === 'nextBuffer' ? times : 0), 0) / count
     return read.calls * Math.max(0, reads - read.expected)
   })
   return {
@@ -107,7 +107,7 @@ async function countCalls(count: number, send: (count: number) => Promise<void>)
 
 t.test('a small replicated Produce runs a limited amount of code, without timers or promises', async (t) => {
   const { total, functions } = await countCalls(requests, (count) => write(count, small))
-  t.ok(total <= 1300, `${total} calls on the three nodes; the limit is 1,300`, { functions })
+  t.ok(total <= 1130, `${total} calls on the three nodes; the limit is 1,130`, { functions })
 
   await write(requests, small)
   const resources: Record<string, number>[] = await askAll('resources')
@@ -121,9 +121,7 @@ t.test('writing and reading batches of 128 KB run a limited amount of code', asy
   const start = sequence + 50 * large.length
   const written = await countCalls(500, (count) => write(count, large))
   const calls = written.total - written.forSplitFrames
-  // The count includes the runtime's own functions, of which Node.js 20 calls 50 more.
-  const limit = process.version.startsWith('v20.') ? 1440 : 1390
-  t.ok(calls <= limit, `${calls} calls for a Produce whose frames arrive whole; the limit is ${limit}`, written)
+  t.ok(calls <= 1160, `${calls} calls for a Produce whose frames arrive whole; the limit is 1,160`, written)
 
   const read = await countCalls(100, async (count) => {
     for (let i = 0; i < count; i++) {
@@ -131,7 +129,7 @@ t.test('writing and reading batches of 128 KB run a limited amount of code', asy
       if (batches.length !== 8) throw new Error(`the response has ${batches.length} batches`)
     }
   })
-  t.ok(read.total <= 900, `${read.total} calls for a Fetch of 1 MB from a segment file; the limit is 900`, read)
+  t.ok(read.total <= 720, `${read.total} calls for a Fetch of 1 MB from a segment file; the limit is 720`, read)
 })
 
 const onLinux = { skip: process.platform !== 'linux' && 'only Linux counts system calls' }
