@@ -61,7 +61,7 @@ function programFiles() {
   const names = [...codecPackages, 'classic-level', ...drivers]
   const packages = [...addPackages(new Set(), '.', names)]
   const unused = new RegExp(
-    `^dist/(compiled|package)/|/classic-level/(deps/|prebuilds/(?!${process.platform}-))|\\.(map|[cm]?ts|md)$`,
+    `^dist/(compiled/|package/|inputs)|/classic-level/(deps/|prebuilds/(?!${process.platform}-))|\\.(map|[cm]?ts|md)$`,
   )
   const paths = ['package.json', 'bin/samsa.cjs', ...['bin/runtime', 'dist', ...packages].flatMap(filesBelow)]
   const used = paths.filter((path) => !unused.test(path)).sort()
