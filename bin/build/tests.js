@@ -6,6 +6,7 @@
  *   --changed             selects the tests that the change since --since can affect
  *   --simulations MODE    selects `only` the long simulations, or `none` of them
  *   --except NAME         leaves out a folder or file
+ *   --shard K/N           with --run, runs the Kth of N parts that take about equally long
  *   --list                only prints the selected tests
  *   --record              with --run, records the durations that determine the order of later runs
  *   --stress              runs the named or changed tests --runs times under load; a change begins at --since
@@ -29,6 +30,7 @@ const { values: options, positionals: names } = parseArgs({
     changed: { type: 'boolean' },
     simulations: { type: 'string' },
     except: { type: 'string', multiple: true, default: [] },
+    shard: { type: 'string', default: '1/1' },
     list: { type: 'boolean' },
     record: { type: 'boolean' },
     stress: { type: 'boolean' },
@@ -49,6 +51,8 @@ function refuse(message) {
 if (!/^[1-9]\d*$/.test(options.runs)) refuse(`--runs must be a positive integer, but is "${options.runs}".`)
 if (![undefined, 'only', 'none'].includes(options.simulations))
   refuse(`--simulations must be "only" or "none", but is "${options.simulations}".`)
+const [shardNumber, shardCount] = /^([1-9]\d*)\/(\d+)$/.exec(options.shard)?.slice(1).map(Number) ?? []
+if (!(shardNumber <= shardCount)) refuse(`--shard must be a part such as 2/3, but is "${options.shard}".`)
 const shared = { bundle: true, format: 'esm', platform: 'node', target: 'node20', logLevel: 'warning' }
 
 /** The tap plugins that no test uses. Bundled without them, tap loads three times as fast. */
@@ -91,20 +95,29 @@ function editedTests() {
   return tests.length > 0 ? tests : refuse(`No test file has changed. ${advice}`)
 }
 
-function testsForChange() {
+async function testsForChange() {
   const changed = touchedFiles(options.since)
   if (changed === undefined) {
     console.error(`All tests are selected, because Git does not know "${options.since ?? 'main'}".`)
     return allTests
   }
-  const { tests, unknown } = affectedTests(allTests, changed)
+  // Only this selection needs TypeScript's parser, which loads slowly.
+  const { readDependencies } = await import('./test-dependencies.js')
+  const dependenciesOf = await readDependencies().catch((error) => refuse(error.message))
+  const { tests, unknown } = affectedTests(allTests, changed, dependenciesOf)
   if (unknown !== undefined) console.error(`All tests are selected, because ${unknown} can affect any of them.`)
   return tests
 }
 
 const excluded = namedTests(options.except)
 const tests = (
-  names.length > 0 ? namedTests(names) : options.stress ? editedTests() : options.changed ? testsForChange() : allTests
+  names.length > 0
+    ? namedTests(names)
+    : options.stress
+      ? editedTests()
+      : options.changed
+        ? await testsForChange()
+        : allTests
 ).filter((test) => !excluded.includes(test))
 const isInPart = (test) => options.simulations === undefined || isSimulation(test) === (options.simulations === 'only')
 const selected = tests.filter((test) => isInPart(test) && (options.tier === undefined || options.tier === tierOf(test)))
@@ -159,5 +172,5 @@ if (isRunning) {
   if (options.soak) await runner.soak(selected, Number(options.minutes), Number(options.factor))
   else if (options.stress) await runner.stress(selected, Number(options.runs))
   else if (options.record) await runner.record(selected, samples)
-  else await runner.runOnce(selected, samples, failedSeeds)
+  else await runner.runOnce(selected, samples, failedSeeds, { number: shardNumber, count: shardCount })
 }

@@ -5,7 +5,7 @@ import { isExclusive, isLong, runTests, type TestResult, type TestRun } from './
 import { isSimulation } from '../../../bin/build/test-names.js'
 import { range } from '../range.ts'
 import { withBusyProcesses } from './disturbances.ts'
-import { longestFirst, recordDurations } from './durations.ts'
+import { longestFirst, recordDurations, runsOfShard, type Shard } from './durations.ts'
 import { groupFiles } from './grouping.ts'
 
 const failedSeedsPath = 'test/support/failed-seeds.txt'
@@ -26,8 +26,9 @@ export function runOnce(
   names: readonly string[],
   samples: readonly string[],
   failedSeeds: readonly TestRun[],
+  shard: Shard = { number: 1, count: 1 },
 ): Promise<TestResult[]> {
-  const runs = longestFirst([...groupFiles(names, samples), ...failedSeeds])
+  const runs = runsOfShard([...groupFiles(names, samples), ...failedSeeds], shard)
   // At the start, an exclusive test does not have to wait for others. Quick runs come last, because more of them run
   // concurrently than long tests tolerate.
   const rank = (run: TestRun): number => (isExclusive(run) ? 0 : isLong(run) ? 1 : 2)
