@@ -11,7 +11,7 @@ export const safetyCode: readonly string[] = [
   'lib/node/authorizer',
   'lib/node/broker/leadership',
   'lib/node/broker/produce',
-  'lib/node/broker/recovery',
+  'lib/node/broker/divergence',
   'lib/node/broker/replication',
   'lib/node/broker/transactions',
   'lib/node/coordinator/transactions',

@@ -337,7 +337,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/start/process/thread-pool.ts',
     'lib/node/start/process/log-file.ts',
     'lib/node/start/disk/stopped-node.ts', // reads the data directory of a stopped node
-    'lib/node/broker/recovery/quarantined-logs.ts',
+    'lib/node/broker/divergence/quarantined-logs.ts',
     'lib/node/start/disk/quorum-recovery.ts',
     'lib/node/start/process/system-refusal.ts',
     'lib/node/registry/schema-jobs.ts', // the jobs of `samsa --sandbox`

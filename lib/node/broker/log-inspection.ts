@@ -4,7 +4,7 @@ import type { Offset, TopicPartition } from '../../common/ids.ts'
 import type { LogFault } from '../../../storage/corruption.ts'
 import { type LogSegment, type LogStore, StorageError } from '../../../storage/types.ts'
 import type { LocalReplicas } from './local-replicas.ts'
-import type { QuarantinedLog } from './recovery/quarantined-logs.ts'
+import type { QuarantinedLog } from './divergence/quarantined-logs.ts'
 import type { StalledReplica, StalledReplicas } from './replication/stalled-replicas.ts'
 
 /** A range of batches from a log, together with the state of the log. */

@@ -9,7 +9,7 @@ import { createBroker, type NodeBroker } from '../../../lib/node/broker/broker.t
 import type { LogConfig } from '../../../lib/node/broker/log-config.ts'
 import type { IsrResponse, IsrProposal, MetadataQuorum } from '../../../lib/node/broker/metadata-quorum.ts'
 import { isDispensable } from '../../../lib/node/broker/corruption/resignations.ts'
-import type { RecoveryQuorum } from '../../../lib/node/broker/recovery/recovery-quorum.ts'
+import type { RecoveryQuorum } from '../../../lib/node/broker/divergence/recovery-quorum.ts'
 import type { MetadataRecord } from '../../../lib/node/metadata/records.ts'
 import { SimulatedClock } from '../../support/clock.ts'
 import { noChange } from '../controller/cluster.ts'

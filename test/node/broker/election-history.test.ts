@@ -1,6 +1,6 @@
 /** The epoch of the last unclean election decides which records a follower may truncate. */
 import t from 'tap'
-import { ElectionHistory } from '../../../lib/node/broker/recovery/election-history.ts'
+import { ElectionHistory } from '../../../lib/node/broker/divergence/election-history.ts'
 import { chooseSeed, repeatRoundCommand, rounds, seeded } from '../../support/seed.ts'
 
 const changes = [{ isr: [1] }, { leader: -1 }, { leader: 1, election: 'inSync' }, { leader: 2, election: 'unclean' }]

@@ -2,7 +2,7 @@
 import { deepStrictEqual } from 'node:assert'
 import t from 'tap'
 import { ApiError } from '../../../lib/common/errors.ts'
-import { LogReporter } from '../../../lib/node/broker/recovery/log-reporter.ts'
+import { LogReporter } from '../../../lib/node/broker/divergence/log-reporter.ts'
 import { between, checkMatch } from '../../support/assertions.ts'
 import { pausesBetween } from '../../support/backoff.ts'
 import { SimulatedClock } from '../../support/clock.ts'

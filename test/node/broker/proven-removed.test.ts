@@ -1,6 +1,6 @@
 /** Tests how a broker quarantines records, and which stray logs it may delete. */
 import t from 'tap'
-import { provenRemoved, quarantineRecords } from '../../../lib/node/broker/recovery/quarantine.ts'
+import { provenRemoved, quarantineRecords } from '../../../lib/node/broker/divergence/quarantine.ts'
 import { assignOffset } from '../../../lib/common/record-batch.ts'
 import { batchOfSize, edited } from './batches.ts'
 import { HeldLogs } from './held-logs.ts'

@@ -1,6 +1,6 @@
 /** Tests the truncations that a follower rejects because its leader is missing records that it should have. */
 import t from 'tap'
-import { LogConflicts } from '../../../lib/node/broker/recovery/log-conflicts.ts'
+import { LogConflicts } from '../../../lib/node/broker/divergence/log-conflicts.ts'
 import { emptyImage } from '../../../lib/node/metadata/image.ts'
 import { conflictOf, nextEpochStart } from '../../../lib/node/replication/conflict.ts'
 import { compare } from '../../../lib/node/replication/divergence.ts'

@@ -6,7 +6,7 @@ import { ApiError } from '../../../common/errors.ts'
 import type { BrokerEpoch, Millis, NodeId, TopicPartition } from '../../../common/ids.ts'
 import type { Clock, Logger, Timer } from '../../../common/deps.ts'
 import type { PartitionImage } from '../../metadata/image.ts'
-import type { RecoveryQuorum } from '../recovery/recovery-quorum.ts'
+import type { RecoveryQuorum } from '../divergence/recovery-quorum.ts'
 
 /**
  * The defect of a replica's log. `unreadable`: a batch is corrupt, but appends work. `damaged`: the log rejects appends

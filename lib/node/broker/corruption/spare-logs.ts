@@ -7,7 +7,7 @@ import type { OffsetRange } from '../../../../storage/corruption.ts'
 import { type LogStore, type PartitionLog, StorageError } from '../../../../storage/types.ts'
 import type { NodeId, Offset } from '../../../common/ids.ts'
 import type { PartitionImage } from '../../metadata/image.ts'
-import { spareLogId, sparePartitionEpoch } from '../recovery/quarantine.ts'
+import { spareLogId, sparePartitionEpoch } from '../divergence/quarantine.ts'
 import { readIntact } from './batch-copies.ts'
 
 /** Copies and flushes the readable batches of a log that no longer changes. Throws StorageError. */

@@ -27,8 +27,8 @@ import { groupFormat } from './group-format.ts'
 import { hasStorableTexts } from './request-limits.ts'
 import { ImageTopics } from './topics-view.ts'
 import type { TransactionJoins } from '../transactions/joins.ts'
-import { limitInheritedOffsets } from '../repair/inherited-offsets.ts'
-import type { RepairQueries } from '../repair/repair-queries.ts'
+import { limitInheritedOffsets } from '../inherited-state/inherited-offsets.ts'
+import type { RepairQueries } from '../inherited-state/repair-queries.ts'
 import type { Turns } from '../../../io/turns.ts'
 
 /** Options that are fixed at startup. */

@@ -39,7 +39,7 @@ import {
   type ShareSettings,
   shareStateTopic,
 } from './types.ts'
-import type { RepairQueries } from '../repair/repair-queries.ts'
+import type { RepairQueries } from '../inherited-state/repair-queries.ts'
 import type { Turns } from '../../../io/turns.ts'
 import { mayHaveLostSince } from '../../metadata/record-loss.ts'
 

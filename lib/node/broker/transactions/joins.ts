@@ -9,7 +9,7 @@ import type { Clock } from '../../../common/deps.ts'
 import type { ProducerState } from '../../../../storage/state/producer-states.ts'
 import type { LocalReplicas } from '../local-replicas.ts'
 import type { Participation } from './types.ts'
-import { hasLostMarker } from '../repair/recovery-offset.ts'
+import { hasLostMarker } from '../inherited-state/recovery-offset.ts'
 
 /** A producer in a transaction. */
 export interface TransactionalProducer {

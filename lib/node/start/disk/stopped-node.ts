@@ -11,7 +11,7 @@ import { type InspectedStore, inspectStore } from '../../../../storage/inspect.t
 import { openStore } from '../../../../storage/open.ts'
 import { StorageError, type Store } from '../../../../storage/types.ts'
 import type { AbortedTransaction } from '../../../../storage/state/transaction-index.ts'
-import { type QuarantinedLog, quarantinedLogs } from '../../broker/recovery/quarantined-logs.ts'
+import { type QuarantinedLog, quarantinedLogs } from '../../broker/divergence/quarantined-logs.ts'
 import { planRecovery, type QuorumRecovery } from './quorum-recovery.ts'
 import { StartError } from '../../../common/start-error.ts'
 import { silentLogger } from '../process/logger.ts'

@@ -2,7 +2,7 @@
 import { decodedBatch, fetchedBatches } from '../../../client/consumer/fetched-batches.ts'
 import { bytes, plural } from '../../../common/quantities.ts'
 import { quarantineReason } from '../../../common/quarantine-text.ts'
-import type { QuarantinedLog } from '../../../node/broker/recovery/quarantined-logs.ts'
+import type { QuarantinedLog } from '../../../node/broker/divergence/quarantined-logs.ts'
 import { inspectStoppedNode, type StoppedNode } from '../../../node/start/disk/stopped-node.ts'
 import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import type { QuarantineExportFlags, QuarantineFlags, QuarantineRemoveFlags } from './flags.ts'
