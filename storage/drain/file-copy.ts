@@ -71,7 +71,8 @@ export class FileCopy {
       const i = this.#copiedBatches + read
       const { file, base } = locations[i] as BatchLocation
       if (batch !== undefined || file === undefined) continue
-      state.miss(base, ends[i] as Offset)
+      // A file that lacks a batch also lacks all its later batches.
+      state.miss(base, Math.max(ends[i] as Offset, state.files.at(base)?.to ?? 0))
       isMissing = true
     }
     return isMissing

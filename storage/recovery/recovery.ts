@@ -118,6 +118,11 @@ function findMissingBatches({ journal, inventory }: RecoverySource, state: LogSt
     const end = page.ends[i] as Offset
     if (file === undefined) {
       if (!journal.contains(location)) state.lose(base, end)
-    } else if (inventory.locate(file) < fileOffsetOf(position) + size) state.miss(base, end)
+    } else if (inventory.locate(file) < fileOffsetOf(position) + size) {
+      // The range includes the gap up to the next batch, so that it merges with that batch's range. It must not reach
+      // the end of the file, because a compaction or a repair may have moved later batches to the journal.
+      const next = Math.min(page.bases[i + 1] ?? page.endOffset, state.files.at(base)?.to ?? end)
+      state.miss(base, Math.max(end, next))
+    }
   }
 }

@@ -173,8 +173,7 @@ class Replay {
         if (entry.offset === state.endOffset) state.segments.roll(entry.offset)
         break
       case entryKind.replace:
-        this.#replace(state, unpackPage(entry.value))
-        state.purgedTo = Math.max(state.purgedTo, entry.offset)
+        this.#replace(state, unpackPage(entry.value), entry.offset)
         break
       default:
         // An unknown entry kind was written by a later version, so the state of the log is uncertain.
@@ -199,7 +198,11 @@ class Replay {
     this.#confirmed.add(state)
   }
 
-  #replace(state: LogState, staged: IndexPage): void {
+  #replace(state: LogState, staged: IndexPage, purgedTo: Offset): void {
+    // The missing entries may have removed the records that a tombstone deletes, or that a marker ends. Those records
+    // are back, so the tombstones and markers must stay too. The old batches exist until the next checkpoint.
+    if (this.#gaps > 0 && purgedTo > staged.firstOffset) return
+    state.purgedTo = Math.max(state.purgedTo, purgedTo)
     if (staged.firstOffset < state.index.firstOffset || staged.endOffset > state.endOffset) {
       this.#lostEntries = true
       state.lose(staged.firstOffset, unknownEnd)
