@@ -35,12 +35,36 @@ export interface WantedRange extends OffsetRange {
   readonly epochId: EpochId
   /** The epoch of the record before the range if the log may have lost a truncation of that record, or else -1. */
   readonly previousEpoch: LeaderEpoch
+  /** The log's `purgedTo`. A replica that has not compacted its log that far may have values that this log has deleted. */
+  readonly purgedTo: Offset
 }
 
-/** Yields the batches that each other replica has at the start of a range. The buffers must not be pooled. */
-export type CopiesOf = (wanted: WantedRange) => AsyncIterable<readonly Buffer[]>
+/** How far a log has been compacted. See `PartitionLog` for the fields. */
+export interface CompactionProgress {
+  readonly cleanedTo: Offset
+  readonly purgedTo: Offset
+}
 
-/** The steps that repair a log in place. None of them removes a readable record. They reject with a StorageError. */
+/** A replica's statement that only compaction has removed records from the range that it sends, and under which limits. */
+export interface SourceCompaction extends CompactionProgress {
+  /** The source has no other batches than the copies from the start of the wanted range up to this offset. */
+  readonly coveredTo: Offset
+  /** The end of the records that may have superseded others in the source, and the epoch of the last of them. */
+  readonly committedTo: Offset
+  readonly committedEpoch: LeaderEpoch
+}
+
+/** The batches that another replica has at the start of a range. The buffers must not be pooled. */
+export interface Copies {
+  readonly batches: readonly Buffer[]
+  /** Undefined if the source does not compact its log, if its gaps have other causes, or if its release is too old. */
+  readonly compaction?: SourceCompaction | undefined
+}
+
+/** Yields the copies of each other replica. */
+export type CopiesOf = (wanted: WantedRange) => AsyncIterable<Copies>
+
+/** The steps of an in-place repair. They change only its corrupt ranges, and reject with a StorageError. */
 export interface LogRepair {
   /** Verifies the corrupt ranges again, and replaces them as far as `copiesOf` yields batches that provably fit. */
   replaceBatches(copiesOf: CopiesOf): Promise<void>

@@ -179,10 +179,12 @@ export interface PartitionLog {
    */
   replace(from: Offset, to: Offset, batches: readonly Buffer[]): Promise<boolean>
   /**
-   * The first offset that compaction has not processed. A truncation or a crash may lower it, in which case some
-   * compaction work is repeated.
+   * The first offset that compaction has not processed. A truncation, a repair or a crash may lower it, in which case
+   * some compaction work is repeated.
    */
   readonly cleanedTo: Offset
+  /** Incremented before a repair replaces batches, which invalidates what a running compaction has read. */
+  readonly repairCount: number
   /** Records that compaction has processed everything below `offset`. It is saved with the next checkpoint. */
   setCleanedTo(offset: Offset): void
   /**

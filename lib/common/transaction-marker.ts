@@ -18,7 +18,7 @@ export interface TransactionMarker {
 const outcomes: readonly TransactionOutcome[] = ['abort', 'commit']
 
 /** Size of a new marker: the header, and a record of 17 bytes. */
-const markerBytes = recordBatch.batchHeaderBytes + 17
+export const markerBytes = recordBatch.batchHeaderBytes + 17
 
 /** Builds a marker batch. The caller sets its offset and leader epoch when appending it. */
 export function buildMarker(marker: TransactionMarker, timestamp: Timestamp): Buffer {

@@ -7,10 +7,10 @@ import type { PartitionLog } from '../types.ts'
 import { replaceBatches } from './replace-batches.ts'
 import { acceptEnd, restoreState } from './restore-state.ts'
 
-export function repairOf(log: PartitionLog, host: LogHost<StoredLog>): LogRepair {
+export function repairOf(log: PartitionLog, host: LogHost<StoredLog>, checkpoint: () => Promise<void>): LogRepair {
   assert(log instanceof StoredLog, 'a store repairs only its own logs')
   return {
-    replaceBatches: (copiesOf) => replaceBatches(log, host, copiesOf),
+    replaceBatches: (copiesOf) => replaceBatches(log, { host, checkpoint, copiesOf }),
     acceptEnd: () => acceptEnd(log, host),
     restoreState: (highWatermark) => restoreState(log, host, highWatermark),
   }

@@ -2,56 +2,74 @@
  * Replaces the corrupt and lost batches of a log with copies from other replicas. It uses the atomic replacement of
  * compaction, so the old bytes stay on the disk until the verified copy is durable.
  */
-import { unpooled } from '../../lib/common/buffer-pool.ts'
 import { idOfEpoch } from '../../lib/common/epoch-ids.ts'
 import type { Offset } from '../../lib/common/ids.ts'
 import { markReached } from '../../lib/common/mark.ts'
-import * as recordBatch from '../../lib/common/record-batch.ts'
 import type { CopiesOf, OffsetRange, WantedRange } from '../corruption.ts'
-import type { IndexPage } from '../index/index-page.ts'
-import { checkBatch } from '../journal/batch-check.ts'
-import type { BatchLocation } from '../journal/reading.ts'
-import type { LogFiles } from '../log/log-reader.ts'
+import type { LogHost } from '../log/log-host.ts'
 import type { LogState } from '../log/log-state.ts'
 import { inside } from '../log/ranges.ts'
 import type { StoredLog } from '../log/stored-log.ts'
 import { verifyFrom } from '../log/verification.ts'
-import { isCorruption } from '../types.ts'
+import { fittingPrefix } from './fitting-prefix.ts'
+
+/** Dependencies of a replacement. */
+interface ReplacementDeps {
+  readonly host: LogHost<StoredLog>
+  /** Saves all changed logs to the index. */
+  readonly checkpoint: () => Promise<void>
+  readonly copiesOf: CopiesOf
+}
 
 /** See `LogRepair.replaceBatches`. */
-export async function replaceBatches(log: StoredLog, files: LogFiles, copiesOf: CopiesOf): Promise<void> {
+export async function replaceBatches(log: StoredLog, deps: ReplacementDeps): Promise<void> {
   const nextFrom = (from: Offset): OffsetRange | undefined =>
     log.isDeleted ? undefined : inside(log.corruptRanges, { from, to: log.storedEndOffset })[0]
   for (let range = nextFrom(0); range !== undefined;) {
     const { from } = range
     // A read error may be temporary, and does not tell which of the batches that were read together is affected.
-    await verifyFrom(log, files, from, 'one read')
+    await verifyFrom(log, deps.host, from, 'one read')
     range = nextFrom(from)
-    if (range?.from === from) range = nextFrom((await replaceStart(log, files, range, copiesOf)) ?? range.to)
+    if (range?.from === from) range = nextFrom((await replaceStart(log, range, deps)) ?? range.to)
   }
 }
 
 /** Replaces the first batches of a range. Returns their end, or undefined if no replica has a usable copy. */
-async function replaceStart(
-  log: StoredLog,
-  files: LogFiles,
-  { from, to }: OffsetRange,
-  copiesOf: CopiesOf,
-): Promise<Offset | undefined> {
+async function replaceStart(log: StoredLog, range: OffsetRange, deps: ReplacementDeps): Promise<Offset | undefined> {
   const { state, generation } = log
-  const wanted = describe(state, { from, to })
+  const wanted = describe(state, range)
   if (wanted === undefined) return undefined
-  for await (const copies of copiesOf(wanted)) {
-    await files.pages.prefetch(state, from)
+  const { from } = wanted
+  for await (const copies of deps.copiesOf(wanted)) {
     if (log.generation !== generation) return undefined
-    const batches = await fittingPrefix(state, files, wanted, copies)
-    const last = batches.at(-1)
-    if (last === undefined) continue
+    const { to, batches, cleanedTo, purgedTo } = await fittingPrefix(state, deps.host, wanted, copies)
+    if (to === from) continue
     markReached('a repair has verified the copy of a batch')
-    const end = recordBatch.nextOffset(last)
-    if (await log.replaceIf(() => log.generation === generation, from, end, batches)) return end
+    // A compaction that was already being stored may have replaced a part of the range, and then the copy is outdated.
+    const isCurrent = (): boolean =>
+      log.generation === generation && log.corruptRanges.some((corrupt) => corrupt.from <= from && to <= corrupt.to)
+    if (!isCurrent()) return undefined
+    log.repairCount++
+    log.setPurgedTo(purgedTo)
+    if (cleanedTo < state.cleanedTo) await lowerCleanedTo(log, cleanedTo, deps)
+    if (await log.replaceIf(isCurrent, from, to, batches)) return to
   }
   return undefined
+}
+
+/** Only a checkpoint saves `cleanedTo`, and no crash may leave the old value next to the copies. */
+async function lowerCleanedTo(log: StoredLog, offset: Offset, { host, checkpoint }: ReplacementDeps): Promise<void> {
+  const { state } = log
+  const { cleanedTo } = state
+  state.cleanedTo = offset
+  host.markDirty(log)
+  try {
+    await checkpoint()
+  } catch (error) {
+    // The next attempt must not assume that the lower value is saved.
+    state.cleanedTo = Math.min(cleanedTo, state.endOffset)
+    throw error
+  }
 }
 
 function describe(state: LogState, { from, to }: OffsetRange): WantedRange | undefined {
@@ -66,50 +84,6 @@ function describe(state: LogState, { from, to }: OffsetRange): WantedRange | und
     epoch: anchor.epoch,
     epochId: idOfEpoch(epochs.ids, anchor.epoch),
     previousEpoch: (previous ? epochs.firstEndingAbove(from - 1, endOffset)?.epoch : undefined) ?? -1,
+    purgedTo: state.purgedTo,
   }
-}
-
-/** Returns the first copies that are intact, leave no gap, and have exactly the records that the log had. */
-async function fittingPrefix(
-  state: LogState,
-  files: LogFiles,
-  { from, to, epoch: lastEpoch }: WantedRange,
-  copies: readonly Buffer[],
-): Promise<readonly Buffer[]> {
-  const fitting: Buffer[] = []
-  let next = from
-  for (const copy of copies) {
-    if (copy.length < recordBatch.batchHeaderBytes) break
-    const { baseOffset: base, nextOffset: end, leaderEpoch: epoch, recordCount } = recordBatch.readHeader(copy)
-    const follows = base === next || (base < next && next === state.startOffset)
-    if (!follows || end <= next || end > to || epoch > lastEpoch) break
-    await files.pages.prefetch(state, next)
-    const page = state.index.pageAt(next, state.source)
-    const own = locate(state, page, { from: next, to: end })
-    if (base < page.firstOffset || checkBatch(copy, own ?? { base, size: copy.length, epoch }) !== undefined) break
-    // Replicas compact independently. A copy with more records could bring back a deleted value, and a copy with fewer
-    // could lack a tombstone or a marker that this log still needs.
-    const isUncompacted = recordCount === end - base && Math.max(state.cleanedTo, state.purgedTo) <= next
-    if (!isUncompacted && (own === undefined || !(await hasChecksumOf(copy, own, files)))) break
-    fitting.push(copy)
-    next = end
-  }
-  return fitting
-}
-
-/** Returns the first batch in a range, or undefined if the index has lost the range. */
-function locate(state: LogState, page: IndexPage, { from, to }: OffsetRange): BatchLocation | undefined {
-  const i = page.find(from)
-  return (page.bases[i] ?? Infinity) < to ? state.locationOf(page, i) : undefined
-}
-
-/** Whether a corrupt batch proves that it was equal to `copy`, because either its checksum or its content is intact. */
-async function hasChecksumOf(copy: Buffer, location: BatchLocation, { batches }: LogFiles): Promise<boolean> {
-  const [stored] = await batches.read([location]).catch((error: unknown) => {
-    if (!isCorruption(error)) throw error
-    return []
-  })
-  const own = stored && unpooled(stored)
-  if (own?.length !== copy.length) return false
-  return [recordBatch.storedCrc(own), recordBatch.computedCrc(own)].includes(recordBatch.storedCrc(copy))
 }

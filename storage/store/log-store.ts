@@ -298,7 +298,7 @@ export class NodeLogStore implements LogStore, LogHost<StoredLog> {
   }
 
   repairOf(log: PartitionLog): LogRepair {
-    return repairOf(log, this)
+    return repairOf(log, this, () => this.maintenance.checkpoint())
   }
 
   findingsChanged(log: StoredLog, error: StorageError | undefined): void {

@@ -20,6 +20,7 @@ class NullLog implements PartitionLog {
   readonly corruptRanges = []
   readonly revision = 0
   readonly cleanedTo = 0
+  readonly repairCount = 0
   readonly purgedTo = 0
 
   constructor(topicPartition: TopicPartition) {

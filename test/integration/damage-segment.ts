@@ -15,3 +15,20 @@ export function damageSegment(dataDir: string, text: string): boolean {
   }
   return false
 }
+
+/** Zeroes 4 KB from the header of a record's batch, in every file that has the record. Returns false if none has. */
+export function zeroBlock(dataDir: string, text: string): boolean {
+  let isFound = false
+  for (const name of readdirSync(dataDir, { recursive: true }).filter((file) =>
+    /^(journal|segments).+\.(journal|log)$/.test(file),
+  )) {
+    const bytes = readFileSync(join(dataDir, name))
+    const descriptor = openSync(join(dataDir, name), 'r+')
+    for (let position = bytes.indexOf(text); position >= 0; position = bytes.indexOf(text, position + 1)) {
+      writeSync(descriptor, Buffer.alloc(4096), 0, 4096, position - 70)
+      isFound = true
+    }
+    closeSync(descriptor)
+  }
+  return isFound
+}

@@ -119,7 +119,7 @@ export const nodeConditions = {
       if (unrepairedLogs === 0 || store?.missingFiles !== 0) return false
       const summary = `Node ${id} has ${plural(unrepairedLogs, 'corrupt log')}`
       const example = firstUnrepaired === null ? '' : `${unrepairedLogs === 1 ? ':' : ', such as'} ${firstUnrepaired}`
-      const message = `${summary}${example}. The node repairs a log from the other replicas, so start any that are down. If no replica has the records, restore a backup, or delete all records through the corrupt offsets.`
+      const message = `${summary}${example}. The node repairs a log from the other replicas, so start any that are down. A compacted log may also need min.insync.replicas other replicas in sync. If no replica has the records, restore a backup, or delete all records through the corrupt offsets.`
       return { summary, message, command: null }
     },
   },

@@ -53,6 +53,8 @@ export class Partition implements ReplicaOwner {
   /** Whether this replica has been the leader since its log was opened. */
   hasLed = false
   repairStage: RepairStage | undefined
+  /** The offset up to which the repair of another replica needs this log to be compacted. */
+  requestedCleanTo: Offset = 0
   readonly #deps: PartitionDeps
   #state: 'opening' | 'online' | 'offline' | 'closed' = 'opening'
   #replica: ReplicaDriver | undefined

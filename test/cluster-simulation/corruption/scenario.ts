@@ -3,6 +3,7 @@
  * an intact copy of each batch at all times, and all replicas must become intact without an operator.
  */
 import { throwError } from '../../../lib/client/admin/changes.ts'
+import { alterConfigs } from '../../../lib/client/admin/configs.ts'
 import { readStored, storedRecords } from '../../../lib/client/admin/stored-log.ts'
 import { createTopics } from '../../../lib/client/admin/topics.ts'
 import { TransactionalProducer } from '../../../lib/client/producer/transactional-producer.ts'
@@ -33,6 +34,8 @@ export function corruptionPlan(plan: Plan): Plan {
 export async function playCorruption(scene: Scene, deps: JobDeps): Promise<void> {
   const { choice, clock } = deps
   const writer = await createWriter(deps, choice.pick([2, 3]))
+  const lagsBehind = choice.below(2) === 0
+  if (lagsBehind) await stopFirstCleaner(deps)
   for (let round = 0, rounds = 1 + choice.below(2); round < rounds; round++) {
     await writer.write(6 + choice.below(6))
     if (choice.below(2) === 0) await restart([choice.pick(scene.cluster.nodes)], scene, deps)
@@ -44,7 +47,7 @@ export async function playCorruption(scene: Scene, deps: JobDeps): Promise<void>
     await compareReplicas(deps, progressMs)
     await delay(clock, 1500)
     const logs = [await readLog(mainTopic, scene, deps), await readLog(compactedTopic, scene, deps)]
-    for (const log of logs) damage(log, deps)
+    for (const log of logs) damage(log, lagsBehind, deps)
     const activity = Promise.all([writer.write(choice.below(3)), disturb(scene, deps)])
     await awaitRepair(logs, deps)
     await activity
@@ -57,6 +60,15 @@ export async function playCorruption(scene: Scene, deps: JobDeps): Promise<void>
     const logs = scene.internals.replicationByNode().flatMap(({ store }) => store.partitions())
     return logs.find(({ topicId }) => topicId.includes('~'))?.topicId.concat(' stays in quarantine')
   })
+}
+
+/** Stops the compaction of the first replica, so that it keeps the tombstones that the other replicas purge. */
+async function stopFirstCleaner(deps: JobDeps): Promise<void> {
+  const replicas = () => deps.imageOf(1)?.topicsByName.get(compactedTopic)?.partitions[0].replicas
+  await eventually(deps, progressMs, async () => (replicas() === undefined ? 'node 1 lacks the topic' : undefined))
+  const [client, broker] = [deps.newClient(), { type: 'broker', name: String(replicas()[0]) } as const]
+  await alterConfigs(client, broker, [{ name: 'log.cleaner.backoff.ms', value: '3600000' }], progressMs)
+  client.close()
 }
 
 async function createWriter(deps: JobDeps, replicationFactor: number) {
@@ -131,13 +143,13 @@ async function readLog(topic: string, { cluster }: Scene, { imageOf, newClient }
   return { topic, topicId, nodes, batches, lasting }
 }
 
-function damage({ topic, nodes, batches, lasting }: Log, { choice, trace }: JobDeps): void {
-  // A compacted log needs a complete copy if a damaged batch cannot be identified, so only one replica may have one.
-  const needsCopy = topic === compactedTopic && choice.below(2) === 0
-  const extents = topic === mainTopic || needsCopy ? (['bit', 'all bytes'] as const) : (['bit'] as const)
-  let unharmed = needsCopy ? batches : lasting
+function damage({ topic, nodes, batches, lasting }: Log, lagsBehind: boolean, { choice, trace }: JobDeps): void {
+  // A batch that the other replicas have purged may require a complete copy, so they must be sound.
+  const needsCopy = topic === compactedTopic && lagsBehind
+  const extents = ['bit', 'all bytes'] as const
+  let unharmed = needsCopy ? batches.filter((batch) => !lasting.includes(batch)) : lasting
   if (topic === mainTopic && choice.below(3) === 0) unharmed = truncateFile(choice.pick(nodes), batches, choice)
-  const victims = needsCopy ? [choice.pick(nodes)] : nodes
+  const victims = needsCopy ? [nodes[0]] : nodes
   for (const { id, machine } of [...victims, ...victims.filter(() => choice.below(2) === 0)]) {
     const [batch, extent] = [choice.pick(unharmed), choice.pick(extents)]
     unharmed = unharmed.filter((other) => other !== batch)

@@ -209,6 +209,7 @@ export class HeldLog implements PartitionLog {
   /** The state that survives a power loss. */
   synced: Image = { start: 0, end: 0, batches: [] }
   cleanedTo = 0
+  repairCount = 0
   purgedTo = 0
   /** Number of replacements by compaction. */
   replacements = 0

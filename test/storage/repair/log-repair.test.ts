@@ -52,7 +52,7 @@ async function replica({ epochOf = (batch: number) => Math.floor(batch / 10), ep
       await steps.replaceBatches(async function* (wanted) {
         const copies = await copiesIn(source.log, wanted)
         count += copies.length
-        yield copies.map(change)
+        yield { batches: copies.map(change) }
       })
       steps.acceptEnd()
       await steps.restoreState(0)
@@ -159,9 +159,9 @@ t.test('a hole is not filled if the records before it have diverged', async (t) 
   await it.store.close()
 })
 
-t.test('a compacted range takes a copy only if the checksum proves that the batches were equal', async (t) => {
+t.test('a purged range takes a copy of unknown compaction only if the checksums prove equality', async (t) => {
   const it = await replica()
-  it.log.setCleanedTo(60)
+  it.log.setPurgedTo(60)
   it.damage(5)
   for (const batch of [10, 35]) it.damage(batch, 61)
   await it.verify()

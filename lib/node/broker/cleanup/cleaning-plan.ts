@@ -52,6 +52,18 @@ export function planCleaning(log: CompactedLog, now: Timestamp): CleaningPlan | 
   return { from, to: last.endOffset, dirtyRatio, isNeeded: isOverdue || dirtyRatio > log.minCleanableDirtyRatio }
 }
 
+/**
+ * Plans a compaction up to the end of the tombstones that a corrupt replica has purged, regardless of the segments and
+ * the dirty ratio. That replica cannot use this log's batches while they may have the values that it has deleted.
+ * The plan may end inside a batch.
+ */
+export function planRequestedCleaning(
+  { cleanedTo, lastStableOffset }: Pick<CompactedLog, 'cleanedTo' | 'lastStableOffset'>,
+  to: Offset,
+): CleaningPlan | undefined {
+  return cleanedTo < to && to <= lastStableOffset ? { from: cleanedTo, to, dirtyRatio: 1, isNeeded: true } : undefined
+}
+
 function bytesOf(segments: readonly LogSegment[]): number {
   return segments.reduce((sum, segment) => sum + segment.sizeBytes, 0)
 }

@@ -69,6 +69,7 @@ export class CleaningRound {
   readonly #sizes: CleaningSizes
   readonly #unfinished = new Set<ProducerId>()
   readonly #aborted: AbortedBatches
+  readonly #repairCount: number
   /** Last offset of each known idempotent producer in the mapped range. */
   readonly #lastProducerOffsets = new Map<ProducerId, Offset>()
   /** End of the last batch from which this round removed tombstones or a marker. */
@@ -88,13 +89,15 @@ export class CleaningRound {
     sizes: CleaningSizes = cleaningSizes,
   ) {
     this.#target = target
-    this.#plan = plan
+    // A repair may have lowered `cleanedTo` since the round was planned.
+    this.#plan = { ...plan, from: Math.min(plan.from, target.log.cleanedTo) }
     this.#map = map
     this.#throttler = throttler
     this.#now = now
     this.#maxSectionBytes = maxSectionBytes
     this.#sizes = sizes
     this.#aborted = new AbortedBatches(target.log, plan.to)
+    this.#repairCount = target.log.repairCount
   }
 
   async run(): Promise<CleaningResult> {
@@ -110,6 +113,15 @@ export class CleaningRound {
       bytesBefore: this.#bytesBefore,
       bytesAfter: this.#bytesAfter,
     }
+  }
+
+  /**
+   * Whether the round may continue. A repair can add superseded records to a part that the round has passed, and the
+   * round would then purge their tombstones.
+   */
+  #isValid(): boolean {
+    const { log, isUnchanged } = this.#target
+    return isUnchanged() && log.repairCount === this.#repairCount && log.corruptRanges.length === 0
   }
 
   /** Returns the exclusive end of the range whose keys fit into the map. */
@@ -174,7 +186,7 @@ export class CleaningRound {
         }
       }
       if (await storing) storing = store(replacement)
-      return (await storing) && this.#target.isUnchanged()
+      return (await storing) && this.#isValid()
     } finally {
       await storing.catch(() => false)
       replacement.close()
@@ -198,8 +210,8 @@ export class CleaningRound {
   }
 
   async #store(builder: ReplacementBuilder): Promise<boolean> {
-    const { log, isUnchanged } = this.#target
-    if (!isUnchanged()) return false
+    const { log } = this.#target
+    if (!this.#isValid()) return false
     const replacement = builder.build(log.logStartOffset)
     if (replacement === undefined) return true
     const { from, to, batches, bytesBefore, bytesAfter } = replacement
@@ -262,7 +274,7 @@ export class CleaningRound {
         releaseAll(current)
         current = batches
         reading = undefined
-        if (!this.#target.isUnchanged()) {
+        if (!this.#isValid()) {
           yield undefined
           return
         }

@@ -1,9 +1,9 @@
 /**
  * Repairs the corrupt logs of a broker, and serves the repairs of other brokers. A repair replaces only the corrupt
- * batches, with copies from any replica. If a sound leader has no fitting copy, usually because it has compacted the
- * range differently, the replica moves its readable records to a spare log, and copies the whole log again.
+ * batches, with copies from any replica. If a sound leader has no fitting copy, usually because it has purged a
+ * tombstone that the replica still needs, the replica moves its readable records to a spare log, and copies the whole log again.
  */
-import type { WantedRange } from '../../../../storage/corruption.ts'
+import type { Copies, WantedRange } from '../../../../storage/corruption.ts'
 import { type LogStore, type PartitionLog, StorageError } from '../../../../storage/types.ts'
 import { backoffMs } from '../../../common/backoff.ts'
 import type { Clock, Logger, Timer } from '../../../common/deps.ts'
@@ -15,7 +15,7 @@ import { type Payload, PeerError } from '../../rpc/types.ts'
 import type { Partition } from '../partition.ts'
 import { conflictTopicOf, sparePartitionEpoch } from '../divergence/quarantine.ts'
 import type { AskNode } from '../transactions/transaction-coordinator-service.ts'
-import { copiesIn, requestCodec, responseCodec } from './batch-copies.ts'
+import { compactedCopiesIn, copiesIn, requestCodec, responseCodec } from './batch-copies.ts'
 import { isDispensable } from './resignations.ts'
 import { isSuperseded, saveSpareLog } from './spare-logs.ts'
 
@@ -97,11 +97,24 @@ export class LogRepairs {
   async respond({ header }: Payload): Promise<Payload> {
     const wanted = requestCodec.decode(header)
     const partition = this.#deps.find(wanted)
-    const logs = partition?.role === undefined ? [] : [partition.log, ...(this.#repairs.get(partition)?.spares ?? [])]
-    let attachments: readonly Buffer[] = []
-    for (const log of logs) if (attachments.length === 0) attachments = await copiesIn(log, wanted)
+    const { batches, compaction } = partition?.role === undefined ? noCopies : await this.#copiesIn(partition, wanted)
     const isSound = partition?.replica !== undefined && partition.defect === undefined
-    return { header: responseCodec.encode({ isSound }), attachments }
+    return { header: responseCodec.encode({ isSound, compaction }), attachments: batches }
+  }
+
+  async #copiesIn(partition: Partition, wanted: WantedRange): Promise<Copies> {
+    const { log, config } = partition
+    if (wanted.purgedTo > Math.max(wanted.from, log.cleanedTo)) partition.requestedCleanTo = wanted.purgedTo
+    // A gap in a log that was never compacted would be a loss, which must not spread to another replica.
+    const isCompacted = config.compacted || log.cleanedTo > log.logStartOffset
+    let copies: Copies = isCompacted
+      ? await compactedCopiesIn(partition, wanted)
+      : { batches: await copiesIn(log, wanted) }
+    // A spare log has gaps where its batches were unreadable, so it makes no statement about compaction.
+    for (const spare of this.#repairs.get(partition)?.spares ?? [])
+      if (copies.batches.length === 0 && copies.compaction === undefined)
+        copies = { batches: await copiesIn(spare, wanted) }
+    return copies
   }
 
   close(): void {
@@ -176,9 +189,9 @@ export class LogRepairs {
     partition.repairStage = needsNewCopy && !lacksSpace ? 'needsNewCopy' : 'stuck'
   }
 
-  async *#ask(partition: Partition, wanted: WantedRange): AsyncIterable<readonly Buffer[]> {
+  async *#ask(partition: Partition, wanted: WantedRange): AsyncIterable<Copies> {
     const { replicas = [], isr = [] } = partition.image ?? {}
-    for (const id of new Set([...isr, ...replicas])) yield (await this.#request(id, partition, wanted))?.batches ?? []
+    for (const id of new Set([...isr, ...replicas])) yield (await this.#request(id, partition, wanted)) ?? noCopies
   }
 
   /** Returns undefined if the broker does not respond. */
@@ -186,7 +199,7 @@ export class LogRepairs {
     id: NodeId,
     partition: Partition,
     wanted: WantedRange,
-  ): Promise<{ readonly isSound: boolean; readonly batches: readonly Buffer[] } | undefined> {
+  ): Promise<(Copies & { readonly isSound: boolean }) | undefined> {
     const { nodeId, quorum, askForBatches } = this.#deps
     if (id === nodeId || quorum.image.brokers.get(id)?.fenced !== false || askForBatches === undefined) return undefined
     if (!this.#isCurrent(partition)) return undefined
@@ -240,8 +253,10 @@ export class LogRepairs {
   }
 }
 
+const noCopies: Copies = { batches: [] }
+
 /** A request for this range only asks whether a log is sound. */
-const emptyRange: WantedRange = { from: 0, to: 0, epoch: -1, epochId: 0, previousEpoch: -1 }
+const emptyRange: WantedRange = { from: 0, to: 0, epoch: -1, epochId: 0, previousEpoch: -1, purgedTo: 0 }
 
 function isCorrupt({ defect }: Partition): boolean {
   return defect === 'damaged' || defect === 'unreadable'
