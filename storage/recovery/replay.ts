@@ -95,6 +95,7 @@ class Replay {
     if (this.#gaps > 0) this.#markUncertainEnds()
     const lostLogs = this.#findLostLogs()
     const { logs } = this.#saved
+    for (const state of this.#changed) state.forgetMissingGaps()
     const hasLostRange = [...logs.values()].some(({ lostRanges, dropped }) => lostRanges.length > 0 && !dropped)
     return {
       logs,

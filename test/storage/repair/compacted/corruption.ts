@@ -76,3 +76,8 @@ export async function zeroFirstReplacement(replica: Replica): Promise<void> {
     }
   throw new Error('the journal has no replacement')
 }
+
+export async function deleteSegmentFiles({ disk }: Replica): Promise<void> {
+  const segments = disk.openSegments()
+  for (const { name } of await segments.list()) await segments.remove(name)
+}

@@ -2,7 +2,7 @@
 import t, { type Test } from 'tap'
 import { baseOffset } from '../../../../lib/common/record-batch.ts'
 import { drain } from '../../stores.ts'
-import { zeroBatch, zeroFirstReplacement } from './corruption.ts'
+import { deleteSegmentFiles, zeroBatch, zeroFirstReplacement } from './corruption.ts'
 import { deleteRetentionMs, Replica } from './replica.ts'
 import { Writer } from './writer.ts'
 
@@ -206,8 +206,22 @@ t.test('a repaired part of a missing file stays repaired after a crash', async (
   const { own, source, compact } = await pair(t, (writer) => [writer.data([['first', 'value']]), ...updates(writer)])
   await drain(own.store)
   await compact(own)
-  const segments = own.disk.openSegments()
-  for (const { name } of await segments.list()) await segments.remove(name)
+  await deleteSegmentFiles(own)
+  await own.crash()
+  await own.repairFrom([source])
+  await own.crash()
+  t.strictSame(own.log.corruptRanges, [])
+})
+
+t.test('a gap between repaired batches of a missing file is not corrupt after a crash', async (t) => {
+  const { own, source, compact } = await pair(t, (writer) => [
+    writer.data([['first', 'value']]),
+    writer.data([['a', 'old']]),
+    writer.data([['a', 'new']]),
+  ])
+  await drain(own.store)
+  await compact(own)
+  await deleteSegmentFiles(own)
   await own.crash()
   await own.repairFrom([source])
   await own.crash()
