@@ -19,6 +19,9 @@ import { progressMs, stopAndWait, waitUntilWhole } from '../progress.ts'
 import { damageBatch, missingFrom, recordFiles } from './stored-batches.ts'
 
 const compactedTopic = 'keys'
+const purgedKey = 'purged'
+/** Longer than the backoff of the cleaner, and than `delete.retention.ms`. */
+const cleanerRoundMs = 3500
 const compaction = {
   'cleanup.policy': 'compact',
   'segment.ms': '500',
@@ -40,6 +43,7 @@ export async function playCorruption(scene: Scene, deps: JobDeps): Promise<void>
     await writer.write(6 + choice.below(6))
     if (choice.below(2) === 0) await restart([choice.pick(scene.cluster.nodes)], scene, deps)
     await writer.transact()
+    if (lagsBehind && round === 0) await writer.purgeTombstone()
     // After a long pause, the older batches are compacted, and have moved from the journal to segment files.
     await delay(clock, choice.pick([0, 4000, 17_000]))
     await writer.write(1 + choice.below(4))
@@ -104,6 +108,15 @@ async function createWriter(deps: JobDeps, replicationFactor: number) {
         await delay(clock, choice.below(300))
       }
     },
+    /** Writes a tombstone, and waits for the two rounds of compaction that remove it. */
+    async purgeTombstone(): Promise<void> {
+      await delay(clock, cleanerRoundMs)
+      await put(purgedKey, null)
+      for (const round of [1, 2, 3]) {
+        await put(`lasting in round ${round}`, 'value')
+        await delay(clock, cleanerRoundMs)
+      }
+    },
     async transact(): Promise<void> {
       const client = newClient()
       const transactions = new TransactionalProducer(client, 'billing', 900_000, { deliveryTimeoutMs: progressMs })
@@ -137,21 +150,28 @@ async function readLog(topic: string, { cluster }: Scene, { imageOf, newClient }
   client.close()
   const batches = stored.batches.map((batch) => Buffer.from(batch))
   const lasting: Buffer[] = []
-  for (const batch of batches)
-    if (topic === mainTopic || String((await storedRecords(batch, topic, 0))[0]?.key).startsWith('lasting'))
-      lasting.push(batch)
-  return { topic, topicId, nodes, batches, lasting }
+  let tombstone: Buffer | undefined
+  for (const batch of batches) {
+    const key = topic === mainTopic ? undefined : String((await storedRecords(batch, topic, 0))[0]?.key)
+    if (key === undefined || key.startsWith('lasting')) lasting.push(batch)
+    if (key === purgedKey) tombstone = batch
+  }
+  return { topic, topicId, nodes, batches, lasting, tombstone }
 }
 
-function damage({ topic, nodes, batches, lasting }: Log, lagsBehind: boolean, { choice, trace }: JobDeps): void {
+function damage(
+  { topic, nodes, batches, lasting, tombstone }: Log,
+  lagsBehind: boolean,
+  { choice, trace }: JobDeps,
+): void {
   // A batch that the other replicas have purged may require a complete copy, so they must be sound.
   const needsCopy = topic === compactedTopic && lagsBehind
   const extents = ['bit', 'all bytes'] as const
-  let unharmed = needsCopy ? batches.filter((batch) => !lasting.includes(batch)) : lasting
+  let unharmed = needsCopy ? batches : lasting
   if (topic === mainTopic && choice.below(3) === 0) unharmed = truncateFile(choice.pick(nodes), batches, choice)
   const victims = needsCopy ? [nodes[0]] : nodes
   for (const { id, machine } of [...victims, ...victims.filter(() => choice.below(2) === 0)]) {
-    const [batch, extent] = [choice.pick(unharmed), choice.pick(extents)]
+    const [batch, extent] = [unharmed.includes(tombstone) ? tombstone : choice.pick(unharmed), choice.pick(extents)]
     unharmed = unharmed.filter((other) => other !== batch)
     trace(`DAMAGE: ${extent} of offset ${baseOffset(batch)} of ${topic} on node ${id}`)
     damageBatch(machine.disk, batch, extent, choice)
