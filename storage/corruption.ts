@@ -35,7 +35,7 @@ export interface WantedRange extends OffsetRange {
   readonly epochId: EpochId
   /** The epoch of the record before the range if the log may have lost a truncation of that record, or else -1. */
   readonly previousEpoch: LeaderEpoch
-  /** The log's `purgedTo`. A replica that has not compacted its log that far may have values that this log has deleted. */
+  /** The log's `purgedTo`. A replica that has not compacted that far may have values that this log has deleted. */
   readonly purgedTo: Offset
 }
 
@@ -45,7 +45,7 @@ export interface CompactionProgress {
   readonly purgedTo: Offset
 }
 
-/** A replica's statement that only compaction has removed records from the range that it sends, and under which limits. */
+/** A replica's statement that only compaction has removed records from the range that it sends, and how far. */
 export interface SourceCompaction extends CompactionProgress {
   /** The source has no other batches than the copies from the start of the wanted range up to this offset. */
   readonly coveredTo: Offset

@@ -90,8 +90,8 @@ function coveredEnd(offered: readonly Buffer[], source: SourceCompaction | undef
 }
 
 /**
- * Returns the next batch that either log has within the range, or the gap that both have before it. Returns undefined if the logs
- * disagree on the bounds or the epoch of that batch.
+ * Returns the next batch that either log has within the range, or the gap that both have before it. Returns
+ * undefined if the logs disagree on the bounds or the epoch of that batch.
  */
 function compareAt(
   state: LogState,

@@ -42,7 +42,7 @@ async function compactedTopic(t: Test, replicationFactor: number) {
   }
   return {
     nodes,
-    /** Waits for the repairs, and returns the values that a consumer then reads and the nodes that copied a whole log. */
+    /** Waits for the repairs, and returns the values of the topic and the nodes that copied a whole log. */
     async repaired() {
       await until('all replicas are intact', async () => (await run('storage verify table')).code === 0, limitMs)
       const { stdout } = await run('consume table --from beginning --exit-at-end')

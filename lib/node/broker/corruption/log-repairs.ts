@@ -1,7 +1,8 @@
 /**
  * Repairs the corrupt logs of a broker, and serves the repairs of other brokers. A repair replaces only the corrupt
  * batches, with copies from any replica. If a sound leader has no fitting copy, usually because it has purged a
- * tombstone that the replica still needs, the replica moves its readable records to a spare log, and copies the whole log again.
+ * tombstone that the replica still needs, the replica moves its readable records to a spare log, and copies the whole
+ * log again.
  */
 import type { Copies, WantedRange } from '../../../../storage/corruption.ts'
 import { type LogStore, type PartitionLog, StorageError } from '../../../../storage/types.ts'

@@ -148,6 +148,7 @@ export class History {
     await this.#corrupt()
     if (random.below(10) === 0) await this.#deleteRecords()
     await this.#repair(resumptions)
+    await this.#checkSurvival()
     const sound = replicas.filter(({ isSound }) => isSound)
     const leader = sound.find(({ log }) => log.logEndOffset === this.#writer.endOffset)
     if (sound.length < replicas.length) await this.#explain(leader === undefined ? 'operator' : 'whole copy')
@@ -248,6 +249,13 @@ export class History {
       for (const replica of this.#replicas) await this.#fetch(replica)
       for (const replica of this.#replicas) await replica.compact({ to: writer.endOffset, now: writer.now })
     }
+  }
+
+  /** Checks that some replica can still read the latest value of each key, even if no replica is sound. */
+  async #checkSurvival(): Promise<void> {
+    const readable = new Set((await Promise.all(this.#replicas.map((replica) => replica.readableValues()))).flat())
+    const { table } = this.#writer.view(Math.max(...this.#replicas.map(({ log }) => log.logStartOffset)))
+    deepStrictEqual({ lost: Object.values(table).filter((value) => !readable.has(value)) }, { lost: [] })
   }
 
   async #check(when: string): Promise<void> {

@@ -8,9 +8,10 @@ import { CleaningRound } from '../../../../lib/node/broker/cleanup/cleaning-roun
 import { KeyHash } from '../../../../lib/node/broker/cleanup/key-hash.ts'
 import { OffsetMap } from '../../../../lib/node/broker/cleanup/offset-map.ts'
 import { CodecQueue } from '../../../../lib/node/broker/codecs/codec-queue.ts'
-import { compactedCopiesIn, responseCodec } from '../../../../lib/node/broker/corruption/batch-copies.ts'
+import { compactedCopiesIn, readIntact, responseCodec } from '../../../../lib/node/broker/corruption/batch-copies.ts'
 import { readRecords } from '../../../../lib/protocol/records/batch-reader.ts'
 import type { Copies, WantedRange } from '../../../../storage/corruption.ts'
+import { outside } from '../../../../storage/log/ranges.ts'
 import { MemoryDisk } from '../../../../storage/memory-disk.ts'
 import type { PartitionLog, Store } from '../../../../storage/types.ts'
 import { plainConfig } from '../../../node/broker/fixture.ts'
@@ -55,7 +56,7 @@ export class Replica {
     await this.restart()
   }
 
-  /** Empties the log, and saves it. A log whose creation is lost with the journal is not repaired, but copied from scratch. */
+  /** Empties the log, and saves it. A log whose creation is lost with the journal cannot be repaired. */
   async empty(offset: number): Promise<void> {
     await this.log.resetTo(offset)
     await this.store.logs.checkpoint()
@@ -112,6 +113,15 @@ export class Replica {
     const own = batches.map(unpooled)
     const next = own.length === 0 ? endOffset : recordBatch.nextOffset(own.at(-1))
     return next < endOffset ? [...own, ...(await this.batches(next, endOffset))] : own
+  }
+
+  /** Returns the values of all records outside the corrupt ranges. */
+  async readableValues(): Promise<string[]> {
+    const { logStartOffset, logEndOffset, corruptRanges } = this.log
+    const batches: Buffer[] = []
+    for (const { from, to } of corruptRanges.reduce(outside, [{ from: logStartOffset, to: logEndOffset }]))
+      batches.push(...((await readIntact(this.log, from, to)) ?? []))
+    return batches.flatMap((batch) => readRecords(batch).map(({ value }) => String(value)))
   }
 
   /**
