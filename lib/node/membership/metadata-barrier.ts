@@ -59,8 +59,9 @@ export async function confirmMetadata(
   timeoutMs: Millis,
   origin?: ChangeOrigin,
 ): Promise<boolean> {
-  // Controllers of all releases accept this empty change.
-  const { endOffset } = await quorum.decide({ kind: 'deleteTopics', topicIds: [] }, timeoutMs, origin)
+  // Controllers of all releases accept this empty change. It needs no permission, so it names no principal.
+  const anonymous = origin && { call: origin.call, isAbandoned: origin.isAbandoned }
+  const { endOffset } = await quorum.decide({ kind: 'deleteTopics', topicIds: [] }, timeoutMs, anonymous)
   return quorum.image.endOffset >= endOffset
 }
 

@@ -11,6 +11,7 @@ import type { Epoch, Millis, NodeId, Offset } from '../../common/ids.ts'
 import type { Clock, Logger, Random, Timer } from '../../common/deps.ts'
 import { type BrokerConfig, explicit } from '../../config/resolve.ts'
 import { activationRecords } from '../controller/activation.ts'
+import { accessError } from '../controller/delayed-access.ts'
 import { maxElections } from '../controller/balance-leaders.ts'
 import type { ControllerRequest, DecidedRequest, QuorumRequest, QuorumView } from '../controller/requests.ts'
 import { type Heartbeat, isRoutineHeartbeat } from '../controller/brokers.ts'
@@ -141,7 +142,7 @@ export class ActiveController {
     if (request.kind === 'electLeaders' && request.election === 'unclean' && (await this.#activate()) !== undefined)
       await this.#comparisons.awaitReports()
     const outcome = isQuorumRequest(request)
-      ? await this.#requestFromQuorum(request, timeoutMs)
+      ? await this.#requestFromQuorum(request, timeoutMs, change)
       : await this.#decide(request, change)
     // TypeScript cannot correlate the kind of the request with the type of the outcome.
     return outcome as RequestOutcome<R['kind']>
@@ -165,9 +166,18 @@ export class ActiveController {
     this.#deactivate()
   }
 
-  async #requestFromQuorum(request: QuorumRequest, timeoutMs: Millis): Promise<RequestOutcome> {
+  async #requestFromQuorum(
+    request: QuorumRequest,
+    timeoutMs: Millis,
+    change?: AddressedChange,
+  ): Promise<RequestOutcome> {
     // Only a leader that has committed an entry of its epoch knows the current voters.
-    return (await this.#activate()) === undefined ? notActive : this.#quorumRequests.request(request, timeoutMs)
+    const state = await this.#activate()
+    if (state === undefined) return notActive
+    const error = accessError(state.image.security, change?.access)
+    return error === undefined
+      ? this.#quorumRequests.request(request, timeoutMs)
+      : { kind: 'refused', error, endOffset: 0 }
   }
 
   async #decide(request: DecidedRequest, change?: AddressedChange): Promise<RequestOutcome> {
@@ -239,6 +249,8 @@ export class ActiveController {
   ): Steps<PreparedDecision<DecidedRequest>> {
     if (request.kind === 'registerBroker' || (request.kind === 'brokerHeartbeat' && !request.wantShutDown))
       this.#versions.admit(request.brokerId, state.image)
+    const error = accessError(state.image.security, change?.access)
+    if (error !== undefined) throw error
     this.#comparisons.receive(state.image, request)
     const inputs: DecisionInputs = {
       config: this.#options.config,

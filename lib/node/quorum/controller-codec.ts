@@ -3,6 +3,7 @@ import { assert } from '../../common/assert.ts'
 import { ApiError, type ErrorName } from '../../common/errors.ts'
 import type { Epoch, Millis, Offset } from '../../common/ids.ts'
 import { boxedList, message, oneOf, optional, sint32, text, type Type, uint32, uint64 } from '../../common/message.ts'
+import { type Access, accessType } from '../controller/delayed-access.ts'
 import { itemErrorType } from '../controller/item-error.ts'
 import { controllerApis, type ControllerRequest, type ControllerResponses } from '../controller/requests.ts'
 import { MalformedMessageError, messageCodec } from '../rpc/message-codec.ts'
@@ -17,6 +18,8 @@ type Kind = ControllerRequest['kind']
 /** A client's change, which only the controller of `epoch` may decide. */
 export interface AddressedChange extends ClientChange {
   readonly epoch: Epoch
+  /** Set once the change has had to wait. */
+  readonly access?: Access | undefined
 }
 
 /** The outcome of a request at the node that received it. */
@@ -60,7 +63,13 @@ export const requestCodec = messageCodec(
     /** Set for the change of a client. Earlier releases omit this field. */
     change: [
       4,
-      optional(message({ epoch: [1, uint32], call: [2, optional(message({ id: [1, text], attempt: [2, uint32] }))] })),
+      optional(
+        message({
+          epoch: [1, uint32],
+          call: [2, optional(message({ id: [1, text], attempt: [2, uint32] }))],
+          access: [3, optional(accessType)],
+        }),
+      ),
     ],
     /** The request, or undefined if its kind was added by a later release. */
     request: optional(oneOf('kind', bodies) as Type<ControllerRequest>),
@@ -75,7 +84,7 @@ export function encodeRequest(
   history?: History,
   addressed?: AddressedChange,
 ): Uint8Array {
-  const change = addressed && { epoch: addressed.epoch, call: addressed.call }
+  const change = addressed && { epoch: addressed.epoch, call: addressed.call, access: addressed.access }
   return requestCodec.encode({ timeoutMs: Math.ceil(timeoutMs), number, history, change, request })
 }
 

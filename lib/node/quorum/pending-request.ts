@@ -1,5 +1,6 @@
 /** The state of a request to the active controller between its attempts. */
 import type { Epoch, Millis } from '../../common/ids.ts'
+import { type Access, accessOf } from '../controller/delayed-access.ts'
 import type { ControllerRequest } from '../controller/requests.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { AddressedChange } from './controller-codec.ts'
@@ -28,6 +29,8 @@ export interface PendingRequest<R extends ControllerRequest> {
   readonly timeoutMs: Millis
   readonly deadline: Millis
   readonly before: MetadataImage
+  /** The access in `before`. A first attempt has none, so that concurrent changes of ACLs do not fail each other. */
+  access: Access | undefined
   /** True if an earlier attempt may have taken effect. */
   mayHaveApplied: boolean
   /** The reason why the last attempt failed. */
@@ -50,11 +53,17 @@ export function controllerLimitOf({ timeoutMs }: PendingRequest<ControllerReques
   return limitMs - Math.min(limitMs / 10, maxMarginMs)
 }
 
+/** Makes all further attempts depend on the ACLs and credentials with which the change was authorized. */
+export function markDelayed(pending: PendingRequest<ControllerRequest>, needsAllAcls: boolean): void {
+  const { principal } = pending.origin ?? {}
+  if (principal !== undefined) pending.access ??= accessOf(pending.before.security, { principal, needsAllAcls })
+}
+
 /** Addresses a client's change to the newest known controller. Returns undefined for any other request. */
 export function addressOf(
-  { request, origin, namedEpoch }: PendingRequest<ControllerRequest>,
+  { request, origin, namedEpoch, access }: PendingRequest<ControllerRequest>,
   localEpoch: Epoch,
 ): AddressedChange | undefined {
   if (origin === undefined || !mayChangeMetadata(request)) return undefined
-  return { epoch: Math.max(localEpoch, namedEpoch), call: origin.call }
+  return { epoch: Math.max(localEpoch, namedEpoch), call: origin.call, access }
 }

@@ -26,7 +26,7 @@ import { complete } from '../../common/steps.ts'
 import type { Turns } from '../../io/turns.ts'
 import { markReached } from '../../common/mark.ts'
 import { RepeatedRequests } from './repeated-requests.ts'
-import { addressOf, controllerLimitOf, type PendingRequest, waitLimitOf } from './pending-request.ts'
+import { addressOf, controllerLimitOf, markDelayed, type PendingRequest, waitLimitOf } from './pending-request.ts'
 
 /** Options that are fixed at startup. */
 export interface QuorumOptions {
@@ -36,6 +36,8 @@ export interface QuorumOptions {
   readonly peerListener: string
   /** Default timeout of requests. */
   readonly requestTimeoutMs: Millis
+  /** The value of `allow.everyone.if.no.acl.found`. */
+  readonly allowsWithoutAcls: boolean
 }
 
 /** Dependencies of the quorum. */
@@ -235,6 +237,7 @@ export class ClusterQuorum implements NodeQuorum {
         timeoutMs,
         deadline,
         before: this.image,
+        access: undefined,
         mayHaveApplied: false,
         why: undefined,
         isFinished: false,
@@ -283,7 +286,7 @@ export class ClusterQuorum implements NodeQuorum {
 
   async #sendUntilAnswered<R extends ControllerRequest>(pending: PendingRequest<R>): Promise<Decided<R>> {
     let attempts = 0
-    for (;;) {
+    for (; ; markDelayed(pending, this.#options.allowsWithoutAcls)) {
       if (this.#mustYield(pending.request)) await this.#deps.turns.next(clientWork)
       if (pending.isFinished || pending.origin?.isAbandoned?.() === true) throw this.#failure(pending)
       const { leader, epoch } = this.#deps.replica.status()
@@ -321,6 +324,7 @@ export class ClusterQuorum implements NodeQuorum {
     const { request, earlier, origin } = pending
     if (origin?.isAbandoned?.() === true) throw this.#failure(pending)
     const left = this.#remainingMs(pending)
+    markDelayed(pending, this.#options.allowsWithoutAcls)
     pending.mayHaveApplied = true
     if (!earlier.includes(request)) earlier.push(request)
     const outcome = decodeOutcome<R['kind']>(request.kind, await detour(this.#encode(pending, left), left))

@@ -29,6 +29,8 @@ export interface Decided<R extends ControllerRequest> {
 
 /** The client that waits for a change. */
 export interface ChangeOrigin extends ClientChange {
+  /** The principal for which the change has been authorized. */
+  readonly principal?: string | undefined
   /** Whether the client has left, and its change is stale. No further attempt is made then. */
   readonly isAbandoned?: (() => boolean) | undefined
 }

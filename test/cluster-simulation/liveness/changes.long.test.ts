@@ -19,6 +19,18 @@ t.test('a revocation waits for a broker that a firewall rejects, although it is 
       }
 })
 
+t.test('a change that waits for the controller does not outlive a revocation for its user', async (t) => {
+  for (const healed of ['all links', 'the link to a peer'])
+    for (const revoked of ['permission', 'denial', 'password', 'nothing of this user']) {
+      const isChanged = revoked === 'nothing of this user'
+      t.strictSame(
+        await scenes.holdChangeDuringRevocation(seed, { revoked, healed }),
+        { error: isChanged ? 'NONE' : 'REQUEST_TIMED_OUT', isChanged },
+        `${revoked}, ${healed}`,
+      )
+    }
+})
+
 t.test("another client's change waits for a quorum that returns after 40 seconds", async (t) => {
   const rejections = {
     unregisterBroker: ['BROKER_ID_NOT_REGISTERED'],

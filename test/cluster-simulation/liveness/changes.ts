@@ -11,6 +11,7 @@ import { buildBatch } from '../../../lib/protocol/records/batch-builder.ts'
 import * as api from '../../../lib/protocol/schemas/index.ts'
 import { errorsIn } from '../../support/response-errors.ts'
 import { saslPort } from '../cluster.ts'
+import { endAll } from '../faults/scene.ts'
 import { securityConfigs } from '../plan.ts'
 import { withClient, withCluster } from './default-cluster.ts'
 
@@ -63,6 +64,12 @@ const acl = {
 }
 const password = (text) => ({ name: 'bob', password: text, salt: Buffer.from(text) })
 
+function connectAsUser({ deps }, { id }) {
+  const login = loginOf({ mechanism, username: 'bob', password: 'old' }, deps.random)
+  const bootstrap = [{ host: '127.0.0.1', port: saslPort(id) }]
+  return new Cluster({ bootstrap, requestTimeoutMs: 90_000 }, { ...deps, login }).anyBroker()
+}
+
 /** Each revocation, with an operation that it must stop. */
 const revocations = {
   topic: [(admin) => deleteTopics(admin, ['lone'], 30_000), (connection) => write(connection, 'lone')],
@@ -86,13 +93,7 @@ export const revokeBehindFirewall = (seed, { revoked, through, afterMs }) =>
       await createAcls(admin, [acl], 30_000)
       await setPassword(admin, password('old'), 30_000)
       const [revoke, operate] = revocations[revoked]
-      const login = loginOf({ mechanism, username: 'bob', password: 'old' }, admin.deps.random)
-      const connect = () =>
-        new Cluster(
-          { bootstrap: [{ host: '127.0.0.1', port: saslPort(rejected.id) }] },
-          { ...admin.deps, login },
-        ).anyBroker()
-      const succeeds = async () => (await connect().then(operate).catch(String)) === 'NONE'
+      const succeeds = async () => (await connectAsUser(admin, rejected).then(operate).catch(String)) === 'NONE'
       const before = await succeeds()
       scenario.world.network.reject(controller.machine, rejected.machine)
       scenario.world.network.reject(rejected.machine, controller.machine)
@@ -100,6 +101,35 @@ export const revokeBehindFirewall = (seed, { revoked, through, afterMs }) =>
       await revoke(admin)
       const attempts = Array.from({ length: 12 }, (_, index) => admin.delay(index ** 2 * 20).then(succeeds))
       return { before, after: (await Promise.all(attempts)).filter(Boolean).length }
+    }),
+  )
+
+/**
+ * Rejects all links of a broker while its user makes a change, revokes something, and heals one or all links.
+ * Returns the response to the change, and whether it has taken effect.
+ */
+export const holdChangeDuringRevocation = (seed, { revoked, healed }) =>
+  withCluster(seed, { roles: 3, configs: securityConfigs }, (scenario) =>
+    withClient(scenario, async (admin) => {
+      const { cluster, world } = scenario
+      const at = cluster.nodes[0].running.quorum.leader - 1
+      const [controller, rejected, third] = [0, 1, 2].map((step) => cluster.nodes[(at + step) % 3])
+      admin.anyBroker = () => admin.broker(controller.id)
+      await createAcls(admin, [acl], 30_000)
+      await setPassword(admin, password('old'), 30_000)
+      const connection = await connectAsUser(admin, rejected)
+      const [toThird, toController] = [third, controller].map(({ machine }) =>
+        endAll([world.network.reject(machine, rejected.machine), world.network.reject(rejected.machine, machine)]),
+      )
+      await admin.delay(100)
+      const changing = change(connection).catch(() => 'closed')
+      await (revocations[revoked]?.[0](admin) ?? createAcls(admin, [{ ...acl, principal: 'User:eve' }], 30_000))
+      await admin.delay(10_000)
+      toThird()
+      if (healed === 'all links') toController()
+      const error = await changing
+      await admin.delay(5000)
+      return { error, isChanged: controller.running.quorum.image.configs.has('topic/topic-0') }
     }),
   )
 
