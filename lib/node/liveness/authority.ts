@@ -136,13 +136,18 @@ export class Evidence {
     })
   }
 
+  /** Whether a peer has reported the deletion of one of this broker's topics, which its followers may also lack. */
+  get lacksDeletion(): boolean {
+    return this.#deletedEnd > this.#surroundings.applied
+  }
+
   /**
    * Returns the time until which a leader without followers may serve. No election can replace it, but its topic can be
    * deleted, so it needs the word of a peer. If no peer responds in time, availability takes precedence.
    */
   soleLeadersUntil(now: Millis): Millis {
     if (now < this.#lease.endsAt) return this.#lease.endsAt
-    if (this.#deletedEnd > this.#surroundings.applied) return -Infinity
+    if (this.lacksDeletion) return -Infinity
     const isAsking = !this.hasWaited(now) || this.authority(now) === 'doubtful'
     return isAsking ? this.#reportedAt + this.#times.evidenceMs : Infinity
   }

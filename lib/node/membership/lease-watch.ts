@@ -24,7 +24,7 @@ export interface LeaseDeps {
   readonly heartbeatSoon: () => void
 }
 
-/** The number of peers that are asked. One fault leaves at least two of them with a controller. */
+/** The number of peers that are asked at a time. They take turns, because a fault may affect a whole rack. */
 const maxAskedPeers = 3
 /** The interval between checks while a renewal waits for metadata, or requests wait for the lease. */
 const recheckMs: Millis = 50
@@ -41,6 +41,8 @@ export class LeaseWatch implements BrokerLease {
   #controller: NodeId | undefined
   #pausedMs: Millis = 0
   #pingAt: Millis = -Infinity
+  /** The index of the peer with which the next round of pings begins. */
+  #nextPeer = 0
   /** See `LeadershipChecks.followedUntil`. It is computed only while the broker is doubtful. */
   #followedUntil: Millis = -Infinity
   /** The held requests: at most one for each client connection, and those that peers may have in flight. */
@@ -77,6 +79,10 @@ export class LeaseWatch implements BrokerLease {
 
   get soleLeadersUntil(): Millis {
     return this.#evidence.soleLeadersUntil(this.#now())
+  }
+
+  get lacksDeletion(): boolean {
+    return this.isExpired && this.#evidence.lacksDeletion
   }
 
   get isHeartbeatOverdue(): boolean {
@@ -200,7 +206,9 @@ export class LeaseWatch implements BrokerLease {
   #askPeers(peers: readonly NodeId[], now: Millis): void {
     this.#pingAt = now + this.#times.pingIntervalMs
     this.leaders?.heartbeatOverdue()
-    for (const id of peers.slice(0, maxAskedPeers))
+    const first = this.#nextPeer < peers.length ? this.#nextPeer : 0
+    this.#nextPeer = first + maxAskedPeers
+    for (const id of peers.slice(first, this.#nextPeer))
       void this.#deps.ping(id, this.#times.leaseMs).then((report) => {
         if (report !== undefined) this.#evidence.peerResponded(id, now, report, this.#now())
       })

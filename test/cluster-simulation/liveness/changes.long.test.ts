@@ -19,6 +19,16 @@ t.test('a revocation waits for a broker that a firewall rejects, although it is 
       }
 })
 
+t.test('followers that also lack a deletion do not let their leader acknowledge writes', async (t) => {
+  for (const fault of ['reject', 'cut'])
+    for (const replicas of [2, 5])
+      t.strictSame(
+        await scenes.deleteBehindFault(seed, { fault, replicas }),
+        { before: 'NONE', after: 0 },
+        `${fault} ${replicas}`,
+      )
+})
+
 t.test('a change that waits for the controller does not outlive a revocation for its user', async (t) => {
   for (const healed of ['all links', 'the link to a peer'])
     for (const revoked of ['permission', 'denial', 'password', 'nothing of this user']) {

@@ -133,6 +133,43 @@ export const holdChangeDuringRevocation = (seed, { revoked, healed }) =>
     }),
   )
 
+/**
+ * Cuts all replicas of a topic off from a dedicated controller, but not from a last broker, and deletes the topic.
+ * Returns the result of a write before the deletion, and the number of writes that were acknowledged after it.
+ */
+export const deleteBehindFault = (seed, { fault, replicas }) =>
+  withCluster(seed, { roles: [...Array(replicas + 1).fill('broker'), 'controller'] }, (scenario) =>
+    withClient(scenario, async (admin) => {
+      const { nodes } = scenario.cluster
+      const [cutOff, [last, controller]] = [nodes.slice(0, replicas), nodes.slice(replicas)]
+      admin.anyBroker = () => admin.broker(last.id)
+      await (
+        await admin.anyBroker()
+      ).request(
+        api.createTopics,
+        topicOn(
+          'lone',
+          cutOff.map(({ id }) => id),
+        ),
+      )
+      const writer = () => new Cluster({ bootstrap: [scenario.cluster.brokers[0]] }, admin.deps).anyBroker()
+      const attempt = () =>
+        writer()
+          .then((connection) => write(connection, 'lone'))
+          .catch(String)
+      await admin.delay(1000)
+      const before = await attempt()
+      for (const { machine } of cutOff) {
+        scenario.world.network[fault](machine, controller.machine)
+        scenario.world.network[fault](controller.machine, machine)
+      }
+      await admin.delay(300)
+      await deleteTopics(admin, ['lone'], 30_000)
+      const attempts = Array.from({ length: 12 }, (_, index) => admin.delay(index ** 2 * 50).then(attempt))
+      return { before, after: (await Promise.all(attempts)).filter((error) => error === 'NONE').length }
+    }),
+  )
+
 const scram = { name: 'eve', mechanism: 1, iterations: 4096, salt: Buffer.alloc(16), saltedPassword: Buffer.alloc(32) }
 const aclFields = { resourceType: 2, principal: 'User:eve', host: '*', operation: 3, permissionType: 3 }
 const quota = {

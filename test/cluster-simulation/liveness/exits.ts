@@ -71,7 +71,7 @@ export const handOverAfterRestarts = (seed, restarted) =>
     await visitAll()
     const standbys = restarted === 'all' ? controllers.filter((node) => node !== active()) : []
     for (const node of [...standbys, ...brokers]) {
-      cluster.stop(node, () => cluster.start(node))
+      cluster.stop(node, () => world.events.after(1000, () => cluster.start(node), node.machine.kernel))
       await scenario.until('the node is back', () => node.running !== undefined)
       await scenario.pass(3000)
     }

@@ -26,6 +26,8 @@ export interface BrokerLease {
   readonly isSelfConfirmed?: boolean
   /** The default is `survivor`. */
   readonly authority?: Authority
+  /** See `Evidence.lacksDeletion`. */
+  readonly lacksDeletion?: boolean
   /** See `Evidence.soleLeadersUntil`. */
   readonly soleLeadersUntil?: Millis
   heartbeatSoon?(): void
@@ -201,6 +203,7 @@ export class LeadershipChecks implements ControllerContact<Partition> {
   }
 
   #confirmedUntil(partition: Partition): Millis {
+    if (this.#deps.lease?.lacksDeletion === true) return -Infinity
     const candidates = this.#candidates(partition)
     if (candidates.length === 0) return this.#deps.lease?.soleLeadersUntil ?? Infinity
     return confirmedUntil(this.#confirmations.get(partition), partition.leaderEpoch, candidates)
