@@ -6,7 +6,7 @@ export const administrationMutants: readonly Mutant[] = [
     name: 'abandoned-change-runs',
     about: 'a resumed broker runs a change whose client has left',
     file: 'lib/node/server/network/connection.ts',
-    edits: [['(this.#inputEnded || this.#closed) &&', '(false) &&']],
+    edits: [['this.#leftAt < Infinity &&', 'false &&']],
   },
   {
     name: 'attempt-outlives-retry',

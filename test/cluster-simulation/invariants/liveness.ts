@@ -15,6 +15,8 @@ import type { Fail, Invariants } from './internals.ts'
 const graceMs: Millis = 150 / 1.2
 /** The time after a fault in which a connection can still time out, and in which that loss counts as evidence. */
 const aftermathMs: Millis = 20_000
+/** An attempt to connect may have begun this long before the registration that it is attributed to. */
+const attemptMs: Millis = 5000
 const accessChanges = ['createAcls', 'deleteAcls', 'alterCredentials']
 
 export function liveness({ cluster, world, internals }: Scene, plan: Plan, fail: Fail): Invariants {
@@ -23,6 +25,7 @@ export function liveness({ cluster, world, internals }: Scene, plan: Plan, fail:
   // Leases assume that clocks run at the same rate, and an earlier release does not keep these rules.
   const keepsLeases = earlier === undefined && plan.faults.every(({ kind }) => kind !== 'clock-rate')
   const registrations = new WeakMap<Process, BrokerRegistration>()
+  const registeredAt = new WeakMap<Process, Millis>()
   /** The ends of the entries that have changed ACLs or credentials. */
   const accessEnds = new Set<Offset>()
 
@@ -61,7 +64,10 @@ export function liveness({ cluster, world, internals }: Scene, plan: Plan, fail:
   }
 
   return {
-    brokerRegistered: (registration) => void registrations.set(events.current, registration),
+    brokerRegistered(registration) {
+      registrations.set(events.current, registration)
+      registeredAt.set(events.current, events.now)
+    },
     changeReturned(request, endOffset) {
       const topicIds = request.kind === 'deleteTopics' ? request.topicIds : []
       if (!keepsLeases || (topicIds.length === 0 && !accessChanges.includes(request.kind))) return
@@ -75,7 +81,7 @@ export function liveness({ cluster, world, internals }: Scene, plan: Plan, fail:
       for (const { type, reason, brokerId, brokerEpoch } of records) {
         if (type !== 'fenceBroker' || reason !== 'connectionLost' || cluster.clones.size > 0) continue
         const broker = cluster.nodes[brokerId - 1]
-        const since = events.now - aftermathMs
+        const since = Math.max(events.now - aftermathMs, (registeredAt.get(broker.process) ?? 0) - attemptMs)
         const isRegistered = registrations.get(broker.process)?.brokerEpoch === brokerEpoch
         const hasHadGrace = network.proxyStops.some((at) => at >= since && at <= events.now - graceMs)
         if (isRegistered && !hasHadGrace && wasQuiet(controller, broker, since))
