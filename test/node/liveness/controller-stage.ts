@@ -83,7 +83,7 @@ export class ControllerStage {
     heartbeat: (id) => this.#heartbeat(id),
     'shut-down': (id) => this.#heartbeat(id, { wantFence: true, wantShutDown: true }),
     suspect: (id) => this.#sessions.suspect(id),
-    confirm: (id) => this.#revocation.confirmed.add(id),
+    confirm: (id) => this.#revocation?.confirmed.add(id),
   }
 
   #broker(id) {
