@@ -66,8 +66,11 @@ export type CopiesOf = (wanted: WantedRange) => AsyncIterable<Copies>
 
 /** The steps of an in-place repair. They change only its corrupt ranges, and reject with a StorageError. */
 export interface LogRepair {
-  /** Verifies the corrupt ranges again, and replaces them as far as `copiesOf` yields batches that provably fit. */
-  replaceBatches(copiesOf: CopiesOf): Promise<void>
+  /**
+   * Verifies the corrupt ranges again, and replaces them as far as `copiesOf` yields batches that provably fit. While
+   * `mayPurge` returns false, it accepts no copy from which the source may have removed a tombstone or a marker.
+   */
+  replaceBatches(copiesOf: CopiesOf, mayPurge: () => boolean): Promise<void>
   /** Makes a log that may have lost its last batches an ordinary, shorter log. */
   acceptEnd(): void
   /** Rebuilds the state of a damaged log from its batches if it has all of them again, so that it accepts appends. */

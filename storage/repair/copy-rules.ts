@@ -20,6 +20,8 @@ export interface Comparison extends OffsetRange {
   readonly listed: ListedBatch | undefined
   /** The source's batch, or undefined if the source has a gap. */
   readonly copy: Buffer | undefined
+  /** True if the log is known to have no open transaction before these offsets, so that it needs no marker there. */
+  readonly needsNoMarker?: boolean
 }
 
 /**
@@ -28,7 +30,7 @@ export interface Comparison extends OffsetRange {
  */
 export function progressWithCopy(
   comparison: Comparison,
-  own: CompactionProgress,
+  own: CompactionProgress & { readonly mayPurge: boolean },
   source: CompactionProgress | undefined,
 ): CompactionProgress | undefined {
   const { from, to, copy } = comparison
@@ -42,7 +44,7 @@ export function progressWithCopy(
   if (copy === undefined || !isComplete(copy)) {
     if (source === undefined) return undefined
     if (source.purgedTo > from) {
-      if (!survivesSourcePurge(comparison, own.cleanedTo)) return undefined
+      if (!own.mayPurge || !survivesSourcePurge(comparison, own.cleanedTo)) return undefined
       purgedTo = Math.max(purgedTo, to)
     }
   }
@@ -71,12 +73,15 @@ function survivesOwnPurge({ listed, copy }: Comparison, purgedTo: Offset, source
 }
 
 /** Whether this log can do without any tombstone or marker that the source has purged from the batch. */
-function survivesSourcePurge({ to, listed, copy }: Comparison, cleanedTo: Offset): boolean {
-  // A marker grows when it gets its delete horizon, which happens once all batches of its transaction are gone.
-  const mayBeNeededMarker =
-    listed === undefined ? copy === undefined || recordBatch.isControl(copy) : isLikeNewMarker(listed)
+function survivesSourcePurge(comparison: Comparison, cleanedTo: Offset): boolean {
   // Compaction has removed the records that a tombstone below `cleanedTo` deletes, and those that a marker aborts.
-  return cleanedTo >= to && !mayBeNeededMarker
+  return cleanedTo >= comparison.to && (comparison.needsNoMarker === true || !mayLoseMarker(comparison))
+}
+
+/** Whether the corrupt batch may be a marker whose transaction still has batches in the log. */
+function mayLoseMarker({ listed, copy }: Comparison): boolean {
+  // A marker grows when it gets its delete horizon, which happens once all batches of its transaction are gone.
+  return listed === undefined ? copy === undefined || recordBatch.isControl(copy) : isLikeNewMarker(listed)
 }
 
 function isLikeNewMarker(listed: ListedBatch): boolean {

@@ -9,8 +9,10 @@ import type { BatchLocation } from '../journal/reading.ts'
 import type { LogFiles } from '../log/log-reader.ts'
 import type { LogState } from '../log/log-state.ts'
 import { inside } from '../log/ranges.ts'
+import type { StoredLog } from '../log/stored-log.ts'
 import { isCorruption } from '../types.ts'
 import { type Comparison, type ListedBatch, progressWithCopy } from './copy-rules.ts'
+import { trackTransactions, transactionsOpenAt } from './open-transactions.ts'
 
 /** The batches that replace the start of a range, up to `to`, and the progress that is valid for the log afterwards. */
 export interface FittingPrefix extends CompactionProgress {
@@ -23,16 +25,26 @@ const maxComparisons = 4096
 
 /** Returns the longest start of a range for which the copies are intact and safe. It may be empty. */
 export async function fittingPrefix(
-  state: LogState,
-  files: LogFiles,
+  log: StoredLog,
+  { host: files, mayPurge }: { readonly host: LogFiles; readonly mayPurge: () => boolean },
   wanted: WantedRange,
   copies: Copies,
 ): Promise<FittingPrefix> {
-  const own = { cleanedTo: state.cleanedTo, purgedTo: state.purgedTo }
+  const { state } = log
+  const own = { cleanedTo: state.cleanedTo, purgedTo: state.purgedTo, mayPurge: mayPurge() }
   const source = hasSameHistory(state, copies.compaction) ? copies.compaction : undefined
   const offered = intactPrefix(copies.batches, wanted)
   const coveredTo = coveredEnd(offered, offered.length === copies.batches.length ? source : undefined, wanted)
-  const prefix = { ...own, to: wanted.from, batches: [] as Buffer[] }
+  const prefix = { cleanedTo: own.cleanedTo, purgedTo: own.purgedTo, to: wanted.from, batches: [] as Buffer[] }
+  let scan: ReturnType<typeof transactionsOpenAt> | undefined
+  const progressWith = async (comparison: Comparison): Promise<CompactionProgress | undefined> => {
+    const progress = progressWithCopy(comparison, own, source)
+    const withoutMarker = progress ?? progressWithCopy({ ...comparison, needsNoMarker: true }, own, source)
+    if (withoutMarker === progress) return progress
+    // A small batch of data can have the size of a marker. Only then is it worth reading the whole log.
+    const open = await (scan ??= transactionsOpenAt(log, wanted.from))
+    return open !== undefined && trackTransactions(new Set(open), prefix.batches).size === 0 ? withoutMarker : undefined
+  }
   for (let [count, nextCopy] = [0, 0]; prefix.to < wanted.to && count < maxComparisons; count++) {
     await files.pages.prefetch(state, prefix.to)
     if (state.dropped || prefix.to >= state.endOffset) break
@@ -52,7 +64,7 @@ export async function fittingPrefix(
       if (!isCovered) break
       const location = listed && state.locationOf(page, page.find(prefix.to))
       const isEqual = copy !== undefined && location !== undefined && (await hasChecksumOf(copy, location, files))
-      const progress = isEqual ? own : progressWithCopy(comparison, own, source)
+      const progress = isEqual ? own : await progressWith(comparison)
       if (progress === undefined) break
       prefix.cleanedTo = Math.min(prefix.cleanedTo, progress.cleanedTo)
       prefix.purgedTo = Math.max(prefix.purgedTo, progress.purgedTo)

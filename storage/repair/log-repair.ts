@@ -10,7 +10,7 @@ import { acceptEnd, restoreState } from './restore-state.ts'
 export function repairOf(log: PartitionLog, host: LogHost<StoredLog>, checkpoint: () => Promise<void>): LogRepair {
   assert(log instanceof StoredLog, 'a store repairs only its own logs')
   return {
-    replaceBatches: (copiesOf) => replaceBatches(log, { host, checkpoint, copiesOf }),
+    replaceBatches: (copiesOf, mayPurge) => replaceBatches(log, { host, checkpoint, copiesOf, mayPurge }),
     acceptEnd: () => acceptEnd(log, host),
     restoreState: (highWatermark) => restoreState(log, host, highWatermark),
   }

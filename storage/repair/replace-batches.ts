@@ -19,6 +19,7 @@ interface ReplacementDeps {
   /** Saves all changed logs to the index. */
   readonly checkpoint: () => Promise<void>
   readonly copiesOf: CopiesOf
+  readonly mayPurge: () => boolean
 }
 
 /** See `LogRepair.replaceBatches`. */
@@ -42,7 +43,7 @@ async function replaceStart(log: StoredLog, range: OffsetRange, deps: Replacemen
   const { from } = wanted
   for await (const copies of deps.copiesOf(wanted)) {
     if (log.generation !== generation) return undefined
-    const { to, batches, cleanedTo, purgedTo } = await fittingPrefix(state, deps.host, wanted, copies)
+    const { to, batches, cleanedTo, purgedTo } = await fittingPrefix(log, deps, wanted, copies)
     if (to === from) continue
     markReached('a repair has verified the copy of a batch')
     // A compaction that was already being stored may have replaced a part of the range, and then the copy is outdated.

@@ -49,11 +49,14 @@ async function replica({ epochOf = (batch: number) => Math.floor(batch / 10), ep
     async repairFrom(source, change = (batch) => batch) {
       const steps = it.store.logs.repairOf(it.log)
       let count = 0
-      await steps.replaceBatches(async function* (wanted) {
-        const copies = await copiesIn(source.log, wanted)
-        count += copies.length
-        yield { batches: copies.map(change) }
-      })
+      await steps.replaceBatches(
+        async function* (wanted) {
+          const copies = await copiesIn(source.log, wanted)
+          count += copies.length
+          yield { batches: copies.map(change) }
+        },
+        () => true,
+      )
       steps.acceptEnd()
       await steps.restoreState(0)
       return count

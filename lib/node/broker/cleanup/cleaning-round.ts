@@ -229,6 +229,7 @@ export class CleaningRound {
     const { config, isFullyReplicated } = this.#target
     return {
       lastOffset: (bytes, start, length) => this.#map.get(bytes, start, length),
+      mapStart: this.#plan.from,
       mapEnd,
       now: this.#now,
       deleteRetentionMs: config.deleteRetentionMs,

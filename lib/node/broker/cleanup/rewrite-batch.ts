@@ -19,6 +19,8 @@ export type Cleaning<T> = Generator<SectionJob | undefined, T, Buffer>
 export interface CleaningRules {
   /** The last offset of a key in the mapped range, or -1. */
   lastOffset(bytes: Uint8Array, at: number, length: number): Offset
+  /** The start of the mapped range, which this log has not compacted yet. */
+  readonly mapStart: Offset
   /** The end (exclusive) of the mapped range. Records at or above it are kept. */
   readonly mapEnd: Offset
   readonly now: Timestamp
@@ -84,7 +86,7 @@ function* cleanData(batch: Buffer, rules: CleaningRules): Cleaning<Buffer | unde
   // All tombstones of a batch share one delete horizon, so it is set only when the whole batch is in the mapped range.
   const isMapped = recordBatch.nextOffset(batch) <= rules.mapEnd
   const getsHorizon =
-    retained.keepsTombstones && isMapped && deleteHorizon(batch) === undefined && canEncode(retained, horizon)
+    retained.keepsTombstones && isMapped && validHorizon(batch, rules) === undefined && canEncode(retained, horizon)
   if (count === recordBatch.recordCount(batch) && !getsHorizon) return batch
   const records = getsHorizon ? yield* rebase(batch, section, ranges, horizon) : join(section, ranges)
   return yield* rebuild(
@@ -141,7 +143,15 @@ function* cleanMarker(batch: Buffer, rules: CleaningRules): Cleaning<Buffer | un
 
 /** Whether the tombstones or the marker of a batch may be removed now. */
 export function isExpired(batch: Buffer, rules: CleaningRules): boolean {
-  return rules.mayDropTombstones && rules.now >= (deleteHorizon(batch) ?? Infinity)
+  return rules.mayDropTombstones && rules.now >= (validHorizon(batch, rules) ?? Infinity)
+}
+
+/**
+ * Returns the horizon, unless it belongs to tombstones in the mapped range. After a repair or a copy, the log may still
+ * have the values that they delete, and a consumer that reads such a value needs the whole retention time.
+ */
+function validHorizon(batch: Buffer, { mapStart }: CleaningRules): Timestamp | undefined {
+  return recordBatch.nextOffset(batch) > mapStart && !recordBatch.isControl(batch) ? undefined : deleteHorizon(batch)
 }
 
 /** Returns the time from which a batch's tombstones may be removed, or undefined if no compaction has set it yet. */

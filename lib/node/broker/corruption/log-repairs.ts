@@ -166,7 +166,10 @@ export class LogRepairs {
     const { partition } = repair
     if (partition.replica !== undefined) {
       const steps = logs.repairOf(partition.log)
-      await steps.replaceBatches((wanted) => this.#ask(partition, wanted))
+      // A follower that is copying this log may still need a tombstone or a marker, and only a new leader makes it
+      // start over. The cleaner has the same rule.
+      const mayPurge = (): boolean => partition.role !== 'leader' || partition.isFullyReplicated
+      await steps.replaceBatches((wanted) => this.#ask(partition, wanted), mayPurge)
       // A follower fetches a lost end from its leader. A leader needs a follower to confirm that nothing is missing.
       if (partition.role === 'follower' || (partition.role === 'leader' && partition.image?.isr.length !== 1))
         steps.acceptEnd()

@@ -138,12 +138,16 @@ t.test('all replicas compact, a new replica fetches what remains, and consumers 
     new Map(content(w, id, tp).map((one) => [one.split(' ')[1] as string, one]))
   t.strictSame(latest(3), latest(1), 'both have the same last values')
   for (let i = 24; i < 28; i++) await w.produce(1, tp, record(`n${i}`, 'new'))
-  await passes(w, 'the tombstone is removed once all replicas have it', () =>
-    [1, 2, 3].every((id) => !content(w, id, tp).includes('17 k2 null')),
-  )
+  const lacksTombstone = (id: NodeId): boolean => !content(w, id, tp).includes('17 k2 null')
+  await passes(w, 'the tombstone is removed once all replicas have it', () => [1, 2].every(lacksTombstone))
+  await passes(w, 'node 3 compacts for the first time', () => w.log(3, tp).cleanedTo > 17)
+  t.notOk(lacksTombstone(3), 'the retention of a copied tombstone begins with that round')
+  w.clock.advance(2 * 24 * 60 * minute)
+  for (let i = 28; i < 32; i++) await w.produce(1, tp, record(`n${i}`, 'new'))
+  await passes(w, 'a later round of node 3 removes the tombstone', () => lacksTombstone(3))
   for (const id of [1, 2, 3]) {
     const seen: number[] = []
-    for (let at = 0; at < 28;) {
+    for (let at = 0; at < 32;) {
       const { error, records } = await w.fetch(id, tp, at)
       t.equal(error, 'NONE')
       if (records.length === 0) break

@@ -35,6 +35,8 @@ export class Replica {
   log: PartitionLog
   /** Whether the replica responds like a release that does not state how it has compacted its log. */
   isOldRelease = false
+  /** Whether the replica leads a follower that is not in sync. */
+  isBeingCopied = false
   highWatermark = 0
   requestedCleanTo = 0
 
@@ -101,9 +103,12 @@ export class Replica {
   /** Makes one attempt to repair the log. It stops asking after `maxRequests`. */
   async repairFrom(sources: readonly Replica[], maxRequests = Infinity): Promise<void> {
     const steps = this.store.logs.repairOf(this.log)
-    await steps.replaceBatches(async function* (wanted) {
-      for (const source of sources) if (maxRequests-- > 0) yield await source.copiesOf(wanted)
-    })
+    await steps.replaceBatches(
+      async function* (wanted) {
+        for (const source of sources) if (maxRequests-- > 0) yield await source.copiesOf(wanted)
+      },
+      () => !this.isBeingCopied,
+    )
     steps.acceptEnd()
     await steps.restoreState(this.highWatermark)
   }

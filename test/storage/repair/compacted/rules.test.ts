@@ -1,6 +1,8 @@
 /** The rules by which a compacted log accepts or rejects the batches of a replica that has compacted differently. */
 import t, { type Test } from 'tap'
 import { baseOffset } from '../../../../lib/common/record-batch.ts'
+import { markerBytes } from '../../../../lib/common/transaction-marker.ts'
+import { readRecords } from '../../../../lib/protocol/records/batch-reader.ts'
 import { drain } from '../../stores.ts'
 import { deleteSegmentFiles, zeroBatch, zeroFirstReplacement } from './corruption.ts'
 import { deleteRetentionMs, Replica } from './replica.ts'
@@ -99,6 +101,41 @@ t.test('a value that a repair adds again is removed before its tombstone is purg
   t.strictSame(await own.view('indexes'), expected)
 })
 
+t.test('the tombstone of a value that a repair adds again is kept for the whole retention time', async (t) => {
+  const { own, writer, compact, repair } = await pair(t, deletion)
+  const deletedKey = async () =>
+    (await own.batches())
+      .flatMap((batch) => readRecords(batch))
+      .flatMap(({ key, value }) => (String(key) === 'deleted' ? [value?.toString() ?? 'tombstone'] : []))
+  await compact(own, 3)
+  writer.now += deleteRetentionMs
+  await repair(0)
+  const stages = [await deletedKey()]
+  for (const waitMs of [0, deleteRetentionMs - 1, 1]) {
+    await own.log.append([writer.data([['other', 'value']])])
+    writer.now += waitMs
+    await compact(own)
+    stages.push(await deletedKey())
+  }
+  t.strictSame(stages, [['old', 'tombstone'], ['tombstone'], ['tombstone'], []])
+})
+
+t.test('a batch of data with the size of a marker is dropped if no transaction is open before it', async (t) => {
+  for (const isOpen of [false, true]) {
+    const { own, source, compact, purge, repair } = await pair(t, (writer) => [
+      writer.data([['other', 'value']], isOpen ? 7 : undefined),
+      writer.data([['small', 'value']]),
+      ...(isOpen ? [writer.marker(7, 'commit')] : []),
+      writer.data([['deleted', null]]),
+      writer.data([['small', 'newer']]),
+    ])
+    t.equal((await own.batches())[1].length, markerBytes)
+    await compact(own, 2)
+    await purge(source)
+    t.strictSame(await repair(1), isOpen ? [{ from: 1, to: 2 }] : [])
+  }
+})
+
 t.test('a compaction that started before a repair does not purge the tombstone of an added value', async (t) => {
   const filler = (writer: Writer) => writer.data([['filler', 'x'.repeat(2000)]])
   const { own, writer, expected, compact, repair } = await pair(t, (writer) => [...deletion(writer), filler(writer)])
@@ -123,6 +160,17 @@ t.test('a log keeps a tombstone that the source has purged until it has removed 
   t.strictSame(await repair(2), [])
   await own.crash()
   t.strictSame({ purgedTo: own.log.purgedTo, ...(await own.view('indexes')) }, { purgedTo: 3, ...expected })
+})
+
+t.test('a leader keeps a tombstone that the source has purged while a follower is copying its log', async (t) => {
+  const { own, source, compact, purge, repair } = await pair(t, deletion)
+  await compact(own, 3)
+  await purge(source)
+  own.isBeingCopied = true
+  t.strictSame(await repair(2), [{ from: 2, to: 3 }])
+  own.isBeingCopied = false
+  await own.repairFrom([source])
+  t.strictSame(own.log.corruptRanges, [])
 })
 
 t.test('a log keeps a marker that the source has purged while it has records of the transaction', async (t) => {
