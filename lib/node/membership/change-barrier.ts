@@ -98,8 +98,9 @@ export class ChangeBarrier {
     }
   }
 
-  /** Fails the revocations that are waiting, which would otherwise delay the shutdown. */
+  /** Fails the changes that wait for a lease or a controller, which would otherwise delay the shutdown. */
   close(): void {
+    this.#deps.quorum.stopWaiting()
     this.#isClosed = true
   }
 

@@ -25,6 +25,7 @@ import { isForwardedChange, isFromClient } from './request-kinds.ts'
 import { complete } from '../../common/steps.ts'
 import type { Turns } from '../../io/turns.ts'
 import { markReached } from '../../common/mark.ts'
+import { requestFailure } from './request-failure.ts'
 import { RepeatedRequests } from './repeated-requests.ts'
 import { addressOf, controllerLimitOf, markDelayed, type PendingRequest, waitLimitOf } from './pending-request.ts'
 
@@ -71,6 +72,8 @@ export interface NodeQuorum extends Quorum {
   whenApplied(endOffset: Offset, limitMs?: Millis): Promise<void>
   /** Like `request`, but also returns the offset. A node with a stalled disk or a cut link may not have replayed it. */
   decide<R extends ControllerRequest>(request: R, timeoutMs?: Millis, origin?: ChangeOrigin): Promise<Decided<R>>
+  /** From now on, fails the changes of clients while there is no controller, because this node is stopping. */
+  stopWaiting(): void
   /** See `MetadataReplica.markUnverified`. */
   markUnverified(): void
   /** Called when role, epoch, leader or voters have changed. */
@@ -104,11 +107,12 @@ export class ClusterQuorum implements NodeQuorum {
   readonly detours = new Detours()
   readonly #options: QuorumOptions
   readonly #deps: QuorumDeps
-  /** Callbacks that end pending waits when the quorum closes. */
+  /** Callbacks that end pending waits when the node stops. */
   readonly #waits = new Set<() => void>()
   readonly #repeated = new RepeatedRequests()
   #pendingRequests = 0
   #lastNumber = 0
+  #isStopping = false
   #closed = false
 
   constructor(options: QuorumOptions, deps: QuorumDeps) {
@@ -168,6 +172,11 @@ export class ClusterQuorum implements NodeQuorum {
 
   describeIfLeader(): QuorumView | undefined {
     return this.#deps.controller.describeQuorum()
+  }
+
+  stopWaiting(): void {
+    this.#isStopping = true
+    for (const end of [...this.#waits]) end()
   }
 
   markUnverified(): void {
@@ -259,7 +268,7 @@ export class ClusterQuorum implements NodeQuorum {
     await this.#waitForStatus(timeoutMs, ({ leader }) => leader !== undefined && leader.id !== this.#options.nodeId)
   }
 
-  /** Calls `end` when the quorum closes. */
+  /** Calls `end` when the node stops, possibly more than once. */
   beforeClose(end: () => void): void {
     this.#waits.add(end)
   }
@@ -291,6 +300,7 @@ export class ClusterQuorum implements NodeQuorum {
       if (pending.isFinished || pending.origin?.isAbandoned?.() === true) throw this.#failure(pending)
       const { leader, epoch } = this.#deps.replica.status()
       if (leader === undefined) {
+        if (this.#isStopping && pending.origin !== undefined) throw this.#failure(pending)
         const hasLeader = await this.#waitForStatus(
           Math.min(this.#remainingMs(pending), stallWaitMs),
           (status) => status.leader !== undefined,
@@ -466,20 +476,10 @@ export class ClusterQuorum implements NodeQuorum {
     })
   }
 
-  #failure({ mayHaveApplied, why }: PendingRequest<ControllerRequest>): ApiError {
-    const { nodeId } = this.#options
-    const { isDiskFull } = this.#deps.replica
-    const stall = this.#closed ? undefined : this.#deps.replica.stall
-    const disk =
-      stall && `the disk of node ${nodeId} ${stall === 'full' ? 'is full' : 'has stalled'}, so no change can be stored`
-    const reason = this.#closed
-      ? `node ${nodeId} is stopping`
-      : (disk ??
-        noMajority(this.status().voters) ??
-        `${why ?? 'no active controller was found in time'}${isDiskFull ? `; the disk of node ${nodeId} is full` : ''}`)
-    if (mayHaveApplied)
-      return new ApiError('REQUEST_TIMED_OUT', `${reason}; the change may or may not have taken effect`)
-    return new ApiError(disk === undefined ? 'NOT_CONTROLLER' : 'KAFKA_STORAGE_ERROR', reason)
+  #failure(pending: PendingRequest<ControllerRequest>): ApiError {
+    const { stall, isDiskFull } = this.#deps.replica
+    const { voters } = this.status()
+    return requestFailure(pending, { nodeId: this.#options.nodeId, isClosed: this.#closed, stall, isDiskFull, voters })
   }
 }
 

@@ -11,7 +11,7 @@ const seed = chooseSeed()
 const leases = [{}, { 'broker.session.timeout.ms': '120000' }]
 
 t.test('a revocation waits for a broker that a firewall rejects, although it is fenced and disconnected', async (t) => {
-  for (const revoked of ['topic', 'permission', 'denial', 'password'])
+  for (const revoked of ['topic', 'topic, repeated', 'permission', 'denial', 'password'])
     for (const through of ['controller', 'third'])
       for (const afterMs of [300, 6010]) {
         const scene = { revoked, through, afterMs }
@@ -67,4 +67,14 @@ t.test("without a quorum, Samsa's client gets the reason in 5 seconds, and anoth
 t.test('a change is dropped if its client leaves while there is no quorum', async (t) => {
   for (const configs of leases)
     t.strictSame(await scenes.leaveWithoutQuorum(seed, configs), { hasController: true, isChanged: false })
+})
+
+t.test('a broker that stops fails the changes that wait for a controller or for a lease', async (t) => {
+  for (const [awaited, error] of Object.entries({ controller: 'NOT_CONTROLLER', lease: 'REQUEST_TIMED_OUT' }))
+    assertMatch(
+      t,
+      await scenes.stopWhileWaiting(seed, awaited),
+      { errors: [error], afterMs: between(0, 4000) },
+      awaited,
+    )
 })

@@ -5,6 +5,7 @@ import { deleteTopics } from '../../../lib/client/admin/topics.ts'
 import { setPassword } from '../../../lib/client/admin/users.ts'
 import { Cluster } from '../../../lib/client/cluster.ts'
 import { loginOf } from '../../../lib/client/sasl.ts'
+import { parseAddress } from '../../../lib/common/address.ts'
 import { errorName } from '../../../lib/common/errors.ts'
 import { zeroUuid } from '../../../lib/common/ids.ts'
 import { buildBatch } from '../../../lib/protocol/records/batch-builder.ts'
@@ -73,6 +74,17 @@ function connectAsUser({ deps }, { id }) {
 /** Each revocation, with an operation that it must stop. */
 const revocations = {
   topic: [(admin) => deleteTopics(admin, ['lone'], 30_000), (connection) => write(connection, 'lone')],
+  'topic, repeated': [
+    async (admin) => {
+      const request = { topics: [{ name: 'lone', topicId: zeroUuid }], topicNames: [], timeoutMs }
+      const connect = async () =>
+        new Cluster({ bootstrap: [parseAddress((await admin.anyBroker()).address)] }, admin.deps).anyBroker()
+      void (await connect()).request(api.deleteTopics, request).catch(String)
+      await admin.delay(20)
+      await (await connect()).request(api.deleteTopics, request)
+    },
+    (connection) => write(connection, 'lone'),
+  ],
   permission: [(admin) => deleteAcls(admin, [acl], 30_000), change],
   denial: [(admin) => createAcls(admin, [{ ...acl, permission: 'deny' }], 30_000), change],
   password: [(admin) => setPassword(admin, password('new'), 30_000), change],
@@ -267,3 +279,20 @@ export const leaveWithoutQuorum = (seed, configs) =>
     const { leader, image } = node.running.quorum
     return { hasController: leader !== undefined, isChanged: image.configs.has('topic/topic-0') }
   })
+
+/** Stops node 1 while a change waits for a controller or for a lease. Returns the response, and its delay. */
+export const stopWhileWaiting = (seed, awaited) =>
+  withCluster(seed, { roles: 3, configs: { 'broker.session.timeout.ms': '15000' } }, (scenario) =>
+    withClient(scenario, async (client) => {
+      const { cluster } = scenario
+      const connection = await client.broker(1)
+      for (const node of cluster.nodes.slice(awaited === 'controller' ? 1 : 2)) cluster.kill(node)
+      await client.delay(3000)
+      const request = { topics: [{ name: 'topic-0', topicId: zeroUuid }], topicNames: [], timeoutMs }
+      const deleting = connection.request(api.deleteTopics, request).then(errorsIn, String)
+      await client.delay(1000)
+      const stoppedAt = client.deps.clock.monotonic()
+      cluster.stop(cluster.nodes[0], () => undefined)
+      return { errors: await deleting, afterMs: client.deps.clock.monotonic() - stoppedAt }
+    }),
+  )

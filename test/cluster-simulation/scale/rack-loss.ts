@@ -86,7 +86,7 @@ export class Scenario {
     const rates = this.cluster.nodes
       .filter(({ running }) => running !== undefined)
       .map(({ machine }) => (1000 * (this.#received.get(machine.name) ?? 0)) / durationMs)
-    const meanPerSecond = rates.reduce((sum, rate) => sum + rate) / rates.length
+    const meanPerSecond = rates.reduce((sum, rate) => sum + rate, 0) / rates.length
     return { durationMs, meanPerSecond, maxPerSecond: Math.max(...rates) }
   }
 

@@ -17,6 +17,7 @@ function barrierWith({ leases, broker = { fenced: false } } = {}) {
     quorum: {
       image: { endOffset: 100, brokers: new Map([[2, { brokerId: 2, ...broker }]]) },
       decide: async () => ({ endOffset: ++endOffset, leases }),
+      stopWaiting: () => undefined,
       whenApplied: async () => undefined,
     },
     clock: { monotonic: () => now, after },

@@ -7,6 +7,7 @@ import { initialFeatures } from '../../../lib/node/controller/features.ts'
 import { PeerView } from '../../../lib/node/liveness/peer-view.ts'
 import { emptyImage } from '../../../lib/node/metadata/image.ts'
 import { ActiveController } from '../../../lib/node/quorum/active-controller.ts'
+import { decodeOutcome, encodeOutcome } from '../../../lib/node/quorum/controller-codec.ts'
 import { LogComparisons } from '../../../lib/node/quorum/log-comparisons.ts'
 import { assertMatch, between, checkMatch } from '../../support/assertions.ts'
 import { pausesBetween } from '../../support/backoff.ts'
@@ -279,6 +280,28 @@ t.test('a broker is fenced if it does not reconnect within the grace period', as
   await clock.pass(1)
   t.strictSame(takeLines(), [['broker fenced', { brokerId: 2, brokerEpoch: 1, reason: 'connectionLost' }]])
 })
+
+t.test(
+  'a revocation outlasts the leases of a replaced controller, whose own ends early only if it is known',
+  async (t) => {
+    const resignsMs = 1.5 * config['controller.quorum.fetch.timeout.ms']
+    for (const [epochsBetween, ownMs] of [
+      [0, 40_000],
+      [1, 40_000 + resignsMs],
+    ]) {
+      const following = { role: 'follower', isActive: false, epoch: 3, leader: { id: 3 } }
+      const { replica, send } = await start({ status: following, commitsAtOnce: true })
+      replica.change({ role: 'leader', isActive: true, epoch: 4 + epochsBetween, leader: { id: 1 } })
+      const { result } = await send({ kind: 'deleteTopics', topicIds: [] })
+      const { leases } = decodeOutcome('deleteTopics', encodeOutcome('deleteTopics', result))
+      t.strictSame(leases, [
+        { brokerId: 1, leftMs: 40_000 + resignsMs },
+        { brokerId: 2, leftMs: 40_000 + resignsMs },
+        { brokerId: 3, leftMs: ownMs },
+      ])
+    }
+  },
+)
 
 t.test('no timer is spent on the session of an unregistered broker', async (t) => {
   const { clock, disconnect, outcomeOf } = await start({ commitsAtOnce: true })

@@ -42,8 +42,9 @@ export function deleteTopicsApi(services: Services): ApiHandler {
         selected.delete(topicId)
         rejected.push(failure(name, topicId, 'THROTTLING_QUOTA_EXCEEDED'))
       }
-      // A retry waits for the barrier even if the topic is gone, because its client reports a successful deletion.
-      if (selected.size === 0 && (context.call?.attempt ?? 0) === 0) return { responses: rejected }
+      // A client that repeats a deletion takes a missing topic for success, so that response waits for the barrier too.
+      const mayRepeat = (context.call?.attempt ?? 0) > 0 || rejected.some(isMissing)
+      if (selected.size === 0 && !mayRepeat) return { responses: rejected }
       const { topics } = await quorum.request(
         { kind: 'deleteTopics', topicIds: [...selected.keys()] },
         timeoutMs,
@@ -64,6 +65,10 @@ export function deleteTopicsApi(services: Services): ApiHandler {
       return { responses: referencesOf(request).map(({ name, topicId }) => failure(name, topicId, error, message)) }
     },
   })
+}
+
+function isMissing({ errorCode: code }: TopicResponse): boolean {
+  return code === errorCode('UNKNOWN_TOPIC_OR_PARTITION') || code === errorCode('UNKNOWN_TOPIC_ID')
 }
 
 interface Reference {
