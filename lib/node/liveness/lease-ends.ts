@@ -51,7 +51,7 @@ export class LeaseEnds {
       if (record.type === 'registerBroker' || (record.type === 'fenceBroker' && record.reason === 'shutDown'))
         this.#endsAt.delete(record.brokerId)
       if (record.type !== 'removeTopic') continue
-      // A leader that has no successor outlives its lease, until a peer reports the deletion (`Evidence.lacksDeletion`).
+      // A leader without a successor outlives its lease, until a peer reports the deletion (`Evidence.lacksDeletion`).
       for (const { leader, replicas } of before.topicsById.get(record.topicId)?.partitions ?? [])
         for (const id of leader === -1 ? replicas : [leader]) {
           const broker = before.brokers.get(id)

@@ -52,7 +52,7 @@ export interface Failure {
 const maxProbes = 3
 /** Connections that close within this time probably have a common cause. */
 const togetherMs: Millis = 100
-/** The limit for nodes that have left for good, of which the view forgets the oldest. */
+/** The limit for nodes that have left permanently, of which the view forgets the oldest. */
 const maxLostPeers = 10_000
 
 /** The connected nodes, and the evidence against the others. A node is never in both. */

@@ -7,7 +7,7 @@ import type * as changes from './changes.ts'
 
 const scenes = await loadSimulated<typeof changes>('liveness/changes.ts', 'liveness', [])
 const seed = chooseSeed()
-/** With a lease, a broker forwards a change at once. Without one, it must first confirm its ACLs. */
+/** With a lease, a broker forwards a change immediately. Without one, it must first confirm its ACLs. */
 const leases = [{}, { 'broker.session.timeout.ms': '120000' }]
 
 t.test('a revocation waits for a broker that a firewall rejects, although it is fenced and disconnected', async (t) => {

@@ -22,7 +22,7 @@ export async function withCluster(seed, { configs = {}, roles = 4 }, work) {
   }
 }
 
-/** Runs `work` with a client in a process of its own, and returns the result. */
+/** Runs `work` with a client in a separate process, and returns the result. */
 export function withClient(scenario, work) {
   const { world, cluster } = scenario
   const process = world.start('client', world.machine('client'), () => undefined)
