@@ -43,7 +43,7 @@ export function progressWithCopy(
   }
   if (copy === undefined || !isComplete(copy)) {
     if (source === undefined) return undefined
-    if (source.purgedTo > from) {
+    if (source.purgedTo > from && mayBePurged(copy)) {
       if (!own.mayPurge || !survivesSourcePurge(comparison, own.cleanedTo)) return undefined
       purgedTo = Math.max(purgedTo, to)
     }
@@ -53,6 +53,12 @@ export function progressWithCopy(
 
 function isComplete(batch: Buffer): boolean {
   return recordBatch.recordCount(batch) === recordBatch.nextOffset(batch) - recordBatch.baseOffset(batch)
+}
+
+/** A tombstone is purged only after its batch has got a delete horizon, which stays for as long as it has records. */
+function mayBePurged(copy: Buffer | undefined): boolean {
+  if (copy === undefined || recordBatch.recordCount(copy) === 0) return true
+  return (recordBatch.attributes(copy) & recordBatch.batchFlags.deleteHorizon) !== 0
 }
 
 function hasOnlyOneRecord({ from, to, size }: ListedBatch): boolean {

@@ -90,6 +90,32 @@ t.test(
   },
 )
 
+t.test('two copies of a compacted log repair each other, unless the batch may have lost a tombstone', async (t) => {
+  for (const [value, corrupt] of [
+    ['old', []],
+    [null, [{ from: 0, to: 2 }]],
+  ]) {
+    const { own, source, expected, compact, purge, repair } = await pair(t, (writer) => [
+      writer.data([
+        ['a', value],
+        ['kept', 'value'],
+      ]),
+      writer.data([[value === null ? 'b' : 'a', 'new']]),
+    ])
+    await purge(source)
+    const compacted = await source.batches()
+    for (const { log } of [own, source]) {
+      await log.resetTo(0)
+      await log.append(compacted.map((batch) => Buffer.from(batch)))
+    }
+    await repair(0)
+    await compact(source, source.requestedCleanTo)
+    await own.repairFrom([source])
+    t.strictSame(own.log.corruptRanges, corrupt)
+    if (corrupt.length === 0) t.strictSame(await own.view('indexes'), expected)
+  }
+})
+
 t.test('a value that a repair adds again is removed before its tombstone is purged, even after a crash', async (t) => {
   const { own, writer, expected, compact, purge, repair } = await pair(t, deletion)
   await compact(own, 3)
