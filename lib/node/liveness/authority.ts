@@ -35,10 +35,17 @@ export interface Surroundings {
   readonly applied: Offset
   /** The connected brokers. A dead process disconnects immediately, and a silent one after a timeout. */
   readonly peers: readonly NodeId[]
+  /** The other connected brokers. Stale metadata may be wrong about them, so they are asked, but need not respond. */
+  readonly fencedPeers?: readonly NodeId[]
   /** False if too few voters are connected to elect a controller. */
   readonly mayHaveQuorum: boolean
   /** A broker reports an unwritable disk to the controller, which then moves its leaderships. */
   readonly disk: 'good' | 'slow' | 'unwritable'
+}
+
+/** Returns the brokers that are asked while a heartbeat is overdue. */
+export function askedPeers({ peers, fencedPeers = [] }: Surroundings): readonly NodeId[] {
+  return [...peers, ...fencedPeers]
 }
 
 /** The latest response of a peer or the controller. */
@@ -130,7 +137,7 @@ export class Evidence {
   /** Returns a peer that can respond in this broker's place, if the lease has expired. */
   relay(now: Millis): NodeId | undefined {
     if (now < this.#lease.endsAt) return undefined
-    return this.#surroundings.peers.find((id) => {
+    return askedPeers(this.#surroundings).find((id) => {
       const response = this.#responses.get(id)
       return response !== undefined && response.canRelay && now < response.validUntil
     })

@@ -31,7 +31,8 @@ export interface Loss {
   readonly exit: 'likely' | 'possible' | 'unknown'
 }
 
-interface LostPeer extends Loss {
+interface LostPeer<Peer = unknown> extends Loss {
+  readonly lastSeen: Peer | undefined
   /** Undefined for a node that was not connected, and is not a registered broker. */
   readonly incarnationId: Uuid | undefined
   /** The time of the latest failure. */
@@ -59,7 +60,7 @@ const maxLostPeers = 10_000
 export class PeerView<Peer extends Incarnation = Incarnation> {
   readonly #expiryMs: Millis
   readonly #connected = new Map<NodeId, Peer>()
-  readonly #lost = new Map<NodeId, LostPeer>()
+  readonly #lost = new Map<NodeId, LostPeer<Peer>>()
 
   /** Evidence expires `expiryMs` after the latest failure. */
   constructor(expiryMs: Millis) {
@@ -68,6 +69,11 @@ export class PeerView<Peer extends Incarnation = Incarnation> {
 
   get peers(): ReadonlyMap<NodeId, Peer> {
     return this.#connected
+  }
+
+  /** Returns the process of a node that is connected, or else the last one that was. */
+  lastSeen(nodeId: NodeId): Peer | undefined {
+    return this.#connected.get(nodeId) ?? this.#lost.get(nodeId)?.lastSeen
   }
 
   connected(peer: Peer): void {
@@ -123,9 +129,11 @@ export class PeerView<Peer extends Incarnation = Incarnation> {
       known.failedAt = now
       return known
     }
+    const lastSeen = this.lastSeen(nodeId)
     const incarnationId = this.#connected.get(nodeId)?.incarnationId ?? registered
     const wasConnected = this.#connected.delete(nodeId)
-    const lost: LostPeer = {
+    const lost: LostPeer<Peer> = {
+      lastSeen,
       incarnationId,
       since: now,
       failedAt: now,

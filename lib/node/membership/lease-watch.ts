@@ -4,7 +4,7 @@ import type { Clock, Logger, Timer } from '../../common/deps.ts'
 import type { Millis, NodeId } from '../../common/ids.ts'
 import { markReached } from '../../common/mark.ts'
 import type { BrokerLease, LeadershipChecks } from '../broker/leadership/leadership-checks.ts'
-import { type Authority, Evidence, type Surroundings, type PeerReport } from '../liveness/authority.ts'
+import { askedPeers, type Authority, Evidence, type Surroundings, type PeerReport } from '../liveness/authority.ts'
 import type { Grant } from '../liveness/grants.ts'
 import { Lease, type MetadataProgress } from '../liveness/lease.ts'
 import type { LeaseTimes } from '../liveness/times.ts'
@@ -184,7 +184,7 @@ export class LeaseWatch implements BrokerLease {
       'a lease ends at most one session timeout after its heartbeat was sent',
     )
     const isOverdue = now >= lease.overdueAt
-    if (isOverdue && now >= this.#pingAt) this.#askPeers(observed.peers, now)
+    if (isOverdue && now >= this.#pingAt) this.#askPeers(askedPeers(observed), now)
     this.#followedUntil = authority === 'doubtful' ? (this.leaders?.followedUntil ?? Infinity) : -Infinity
     const nextAt = Math.min(
       isOverdue ? this.#pingAt : lease.overdueAt,

@@ -36,6 +36,12 @@ export function credentialKey(user: string, mechanism: ScramMechanism): string {
   return `${mechanism}/${user}`
 }
 
+/** Whether the cluster stores a password for a principal. */
+export function hasCredentials({ credentials }: SecurityImage, principal: string): boolean {
+  const user = principal.slice('User:'.length)
+  return credentials.has(credentialKey(user, 'SCRAM-SHA-256')) || credentials.has(credentialKey(user, 'SCRAM-SHA-512'))
+}
+
 const entityTypes: readonly QuotaEntityType[] = ['user', 'clientId', 'ip']
 
 /** Key in `SecurityImage.quotas`. */

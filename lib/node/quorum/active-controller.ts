@@ -11,7 +11,7 @@ import type { Epoch, Millis, NodeId, Offset } from '../../common/ids.ts'
 import type { Clock, Logger, Random, Timer } from '../../common/deps.ts'
 import { type BrokerConfig, explicit } from '../../config/resolve.ts'
 import { activationRecords } from '../controller/activation.ts'
-import { accessError } from '../controller/delayed-access.ts'
+import { accessChecks } from '../controller/change-access.ts'
 import { maxElections } from '../controller/balance-leaders.ts'
 import type { ControllerRequest, DecidedRequest, QuorumRequest, QuorumView } from '../controller/requests.ts'
 import { type Heartbeat, isRoutineHeartbeat } from '../controller/brokers.ts'
@@ -71,6 +71,7 @@ interface Decided {
 
 /** The controller of one node. */
 export class ActiveController {
+  readonly #accessError = accessChecks()
   readonly #options: ControllerOptions
   readonly #deps: ControllerDeps
   readonly #sessions: SessionMonitor
@@ -174,7 +175,7 @@ export class ActiveController {
     // Only a leader that has committed an entry of its epoch knows the current voters.
     const state = await this.#activate()
     if (state === undefined) return notActive
-    const error = accessError(state.image.security, change?.access)
+    const error = this.#accessError(state.image.security, change?.access)
     return error === undefined
       ? this.#quorumRequests.request(request, timeoutMs)
       : { kind: 'refused', error, endOffset: 0 }
@@ -249,7 +250,7 @@ export class ActiveController {
   ): Steps<PreparedDecision<DecidedRequest>> {
     if (request.kind === 'registerBroker' || (request.kind === 'brokerHeartbeat' && !request.wantShutDown))
       this.#versions.admit(request.brokerId, state.image)
-    const error = accessError(state.image.security, change?.access)
+    const error = this.#accessError(state.image.security, change?.access)
     if (error !== undefined) throw error
     this.#comparisons.receive(state.image, request)
     const inputs: DecisionInputs = {

@@ -3,7 +3,7 @@ import { assert } from '../../common/assert.ts'
 import { ApiError, type ErrorName } from '../../common/errors.ts'
 import type { Epoch, Millis, Offset } from '../../common/ids.ts'
 import { boxedList, message, oneOf, optional, sint32, text, type Type, uint32, uint64 } from '../../common/message.ts'
-import { type Access, accessType } from '../controller/delayed-access.ts'
+import { type Access, accessType } from '../controller/change-access.ts'
 import { itemErrorType } from '../controller/item-error.ts'
 import { controllerApis, type ControllerRequest, type ControllerResponses } from '../controller/requests.ts'
 import { MalformedMessageError, messageCodec } from '../rpc/message-codec.ts'
@@ -18,7 +18,7 @@ type Kind = ControllerRequest['kind']
 /** A client's change, which only the controller of `epoch` may decide. */
 export interface AddressedChange extends ClientChange {
   readonly epoch: Epoch
-  /** Set once the change has had to wait. */
+  /** Set if a revocation can concern the change. */
   readonly access?: Access | undefined
 }
 

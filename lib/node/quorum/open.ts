@@ -65,13 +65,7 @@ export async function openQuorum(options: OpenOptions, deps: OpenDeps): Promise<
   const requestTimeoutMs: Millis = config['controller.quorum.request.timeout.ms']
   const peerListener = peerListenerOf(config)
   const quorum = new ClusterQuorum(
-    {
-      nodeId: self.id,
-      incarnationId: options.incarnationId,
-      peerListener,
-      requestTimeoutMs,
-      allowsWithoutAcls: config['allow.everyone.if.no.acl.found'],
-    },
+    { nodeId: self.id, incarnationId: options.incarnationId, peerListener, requestTimeoutMs },
     { replica, controller, peers, peerView, clock, turns: deps.turns, random, logger },
   )
   if (!isController) return quorum

@@ -1,8 +1,9 @@
 /** The state of a request to the active controller between its attempts. */
 import type { Epoch, Millis } from '../../common/ids.ts'
-import { type Access, accessOf } from '../controller/delayed-access.ts'
+import type { Access } from '../controller/change-access.ts'
 import type { ControllerRequest } from '../controller/requests.ts'
 import type { MetadataImage } from '../metadata/image.ts'
+import { hasCredentials } from '../metadata/security-image.ts'
 import type { AddressedChange } from './controller-codec.ts'
 import { mayChangeMetadata } from './request-kinds.ts'
 import type { ChangeOrigin } from './types.ts'
@@ -29,8 +30,7 @@ export interface PendingRequest<R extends ControllerRequest> {
   readonly timeoutMs: Millis
   readonly deadline: Millis
   readonly before: MetadataImage
-  /** The access in `before`. A first attempt has none, so that concurrent changes of ACLs do not fail each other. */
-  access: Access | undefined
+  readonly access: Access | undefined
   /** True if an earlier attempt may have taken effect. */
   mayHaveApplied: boolean
   /** The reason why the last attempt failed. */
@@ -53,10 +53,14 @@ export function controllerLimitOf({ timeoutMs }: PendingRequest<ControllerReques
   return limitMs - Math.min(limitMs / 10, maxMarginMs)
 }
 
-/** Makes all further attempts depend on the ACLs and credentials with which the change was authorized. */
-export function markDelayed(pending: PendingRequest<ControllerRequest>, needsAllAcls: boolean): void {
-  const { principal } = pending.origin ?? {}
-  if (principal !== undefined) pending.access ??= accessOf(pending.before.security, { principal, needsAllAcls })
+/** Returns the access that the controller must confirm, or undefined if no revocation can concern the change. */
+export function accessOf({ security }: MetadataImage, origin: ChangeOrigin | undefined): Access | undefined {
+  const { principal, host = '', authorizer, permissions: allowed = [] } = origin ?? {}
+  if (principal === undefined) return undefined
+  const permissions = authorizer?.isSuperUser(principal) === false ? allowed : []
+  const isStoredUser = hasCredentials(security, principal)
+  if (permissions.length === 0 && !isStoredUser) return undefined
+  return { principal, host, permissions, allowsWithoutAcls: authorizer?.allowsWithoutAcls === true, isStoredUser }
 }
 
 /** Addresses a client's change to the newest known controller. Returns undefined for any other request. */

@@ -27,7 +27,7 @@ import type { Turns } from '../../io/turns.ts'
 import { markReached } from '../../common/mark.ts'
 import { requestFailure } from './request-failure.ts'
 import { RepeatedRequests } from './repeated-requests.ts'
-import { addressOf, controllerLimitOf, markDelayed, type PendingRequest, waitLimitOf } from './pending-request.ts'
+import { accessOf, addressOf, controllerLimitOf, type PendingRequest, waitLimitOf } from './pending-request.ts'
 
 /** Options that are fixed at startup. */
 export interface QuorumOptions {
@@ -37,8 +37,6 @@ export interface QuorumOptions {
   readonly peerListener: string
   /** Default timeout of requests. */
   readonly requestTimeoutMs: Millis
-  /** The value of `allow.everyone.if.no.acl.found`. */
-  readonly allowsWithoutAcls: boolean
 }
 
 /** Dependencies of the quorum. */
@@ -234,7 +232,11 @@ export class ClusterQuorum implements NodeQuorum {
       )
     this.#pendingRequests++
     try {
-      const deadline = this.#deps.clock.monotonic() + waitLimitOf(origin, timeoutMs)
+      const access = accessOf(this.image, origin)
+      // An earlier release would not notice a revocation during the longer wait.
+      const isEarlier = ({ id }: { readonly id: NodeId }) => this.#deps.peerView.lastSeen(id)?.checksAccess === false
+      const mayWait = access === undefined || !this.image.voters.voters.some(isEarlier)
+      const deadline = this.#deps.clock.monotonic() + (mayWait ? waitLimitOf(origin, timeoutMs) : timeoutMs)
       const pending: PendingRequest<R> = {
         request,
         earlier: [],
@@ -246,7 +248,7 @@ export class ClusterQuorum implements NodeQuorum {
         timeoutMs,
         deadline,
         before: this.image,
-        access: undefined,
+        access,
         mayHaveApplied: false,
         why: undefined,
         isFinished: false,
@@ -295,7 +297,7 @@ export class ClusterQuorum implements NodeQuorum {
 
   async #sendUntilAnswered<R extends ControllerRequest>(pending: PendingRequest<R>): Promise<Decided<R>> {
     let attempts = 0
-    for (; ; markDelayed(pending, this.#options.allowsWithoutAcls)) {
+    for (;;) {
       if (this.#mustYield(pending.request)) await this.#deps.turns.next(clientWork)
       if (pending.isFinished || pending.origin?.isAbandoned?.() === true) throw this.#failure(pending)
       const { leader, epoch } = this.#deps.replica.status()
@@ -334,7 +336,6 @@ export class ClusterQuorum implements NodeQuorum {
     const { request, earlier, origin } = pending
     if (origin?.isAbandoned?.() === true) throw this.#failure(pending)
     const left = this.#remainingMs(pending)
-    markDelayed(pending, this.#options.allowsWithoutAcls)
     pending.mayHaveApplied = true
     if (!earlier.includes(request)) earlier.push(request)
     const outcome = decodeOutcome<R['kind']>(request.kind, await detour(this.#encode(pending, left), left))

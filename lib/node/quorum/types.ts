@@ -1,4 +1,6 @@
 /** The interface of the metadata quorum for the rest of a node. */
+import type { Authorizer } from '../authorizer/authorizer.ts'
+import type { Permission } from '../controller/change-access.ts'
 import type { Epoch, Millis, NodeId, Offset, Timestamp } from '../../common/ids.ts'
 import type { ControllerRequest, ControllerResponse } from '../controller/requests.ts'
 import type { RunningLease } from '../liveness/lease-ends.ts'
@@ -31,6 +33,10 @@ export interface Decided<R extends ControllerRequest> {
 export interface ChangeOrigin extends ClientChange {
   /** The principal for which the change has been authorized. */
   readonly principal?: string | undefined
+  readonly host?: string | undefined
+  readonly authorizer?: Authorizer | undefined
+  /** The operations that the authorizer has allowed for the request. They are collected only for changes. */
+  readonly permissions?: Permission[] | undefined
   /** Whether the client has left, and its change is stale. No further attempt is made then. */
   readonly isAbandoned?: (() => boolean) | undefined
 }

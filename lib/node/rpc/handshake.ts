@@ -48,6 +48,8 @@ const hello = message({
   hasSegmentFiles: [14, bool],
   /** Whether the sender supports streams groups. */
   hasStreamsGroups: [15, bool],
+  /** Whether the sender's controller authorizes a change again. */
+  checksAccess: [16, bool],
 })
 export const helloCodec = messageCodec(hello)
 
@@ -131,6 +133,7 @@ export function encodeHello(
     hasShareGroups: true,
     hasStreamsGroups: true,
     hasSegmentFiles: true,
+    checksAccess: true,
     services,
   })
 }
@@ -155,7 +158,7 @@ export function decodeHello(bytes: Uint8Array): Hello | undefined {
     oldestVersion >= 1 &&
     newestVersion >= oldestVersion
   if (!isValid) return undefined
-  const { hasShareGroups, hasStreamsGroups, hasSegmentFiles } = fields
+  const { hasShareGroups, hasStreamsGroups, hasSegmentFiles, checksAccess } = fields
   const peer = {
     nodeId,
     directoryId,
@@ -164,6 +167,7 @@ export function decodeHello(bytes: Uint8Array): Hello | undefined {
     hasShareGroups,
     hasStreamsGroups,
     hasSegmentFiles,
+    checksAccess,
   }
   return {
     oldestVersion,

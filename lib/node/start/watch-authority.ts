@@ -43,12 +43,20 @@ export function watchLease(context: BrokerContext, heartbeatSoon: () => void): L
     },
     observe() {
       const { highWatermark, voters } = quorum.status()
+      const { brokers } = quorum.image
+      // The metadata lacks a broker that has joined during the fault. A voter that it lacks is only a controller.
+      const connected = [...new Set([...brokers.keys(), ...quorum.peerView.peers.keys()])].filter(
+        (id) =>
+          id !== nodeId &&
+          quorum.peerView.peers.has(id) &&
+          (brokers.has(id) || voters.every((voter) => voter.id !== id)),
+      )
+      const isUnfenced = (id: NodeId): boolean => brokers.get(id)?.fenced === false
       return {
         received: Math.max(highWatermark, quorum.image.endOffset),
         applied: quorum.appliedEndOffset,
-        peers: [...quorum.image.brokers.values()].flatMap(({ brokerId, fenced }) =>
-          brokerId !== nodeId && !fenced && quorum.peerView.peers.has(brokerId) ? brokerId : [],
-        ),
+        peers: connected.filter(isUnfenced),
+        fencedPeers: connected.filter((id) => !isUnfenced(id)),
         mayHaveQuorum: noMajority(voters) === undefined,
         disk: hasSlowDisk(context) ? 'slow' : 'good',
       }

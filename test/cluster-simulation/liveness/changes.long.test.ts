@@ -21,22 +21,39 @@ t.test('a revocation waits for a broker that a firewall rejects, although it is 
 
 t.test('followers that also lack a deletion do not let their leader acknowledge writes', async (t) => {
   for (const fault of ['reject', 'cut'])
-    for (const replicas of [2, 5])
+    for (const [replicas, isLastFenced] of [
+      [2, false],
+      [5, false],
+      [2, true],
+    ])
       t.strictSame(
-        await scenes.deleteBehindFault(seed, { fault, replicas }),
+        await scenes.deleteBehindFault(seed, { fault, replicas, isLastFenced }),
         { before: 'NONE', after: 0 },
-        `${fault} ${replicas}`,
+        `${fault}, ${replicas} replicas${isLastFenced ? ', and a restarted peer' : ''}`,
       )
 })
 
 t.test('a change that waits for the controller does not outlive a revocation for its user', async (t) => {
-  for (const healed of ['all links', 'the link to a peer'])
-    for (const revoked of ['permission', 'denial', 'password', 'nothing of this user']) {
-      const isChanged = revoked === 'nothing of this user'
+  const faults = [
+    { fault: 'reject', healed: 'all links' },
+    { fault: 'reject', healed: 'the link to a peer' },
+    { fault: 'cut', healed: 'all links' },
+    { fault: 'reject', healed: 'all links', configs: { 'allow.everyone.if.no.acl.found': 'true' } },
+  ]
+  for (const fault of faults)
+    for (const revoked of ['permission', 'denial', 'user', 'password', 'nothing of this user']) {
+      // A session outlives a change of its password, as in Kafka. Without any ACL, the last setting allows the change.
+      const isChanged = ['password', 'nothing of this user', fault.configs && 'permission'].includes(revoked)
+      const result = await scenes.holdChangeDuringRevocation(seed, { ...fault, revoked })
+      // A broker closes the connections of a deleted user, and all connections once it knows that it is cut off.
+      const mayClose = revoked === 'user' || fault.fault === 'cut'
       t.strictSame(
-        await scenes.holdChangeDuringRevocation(seed, { revoked, healed }),
-        { error: isChanged ? 'NONE' : 'REQUEST_TIMED_OUT', isChanged },
-        `${revoked}, ${healed}`,
+        result,
+        {
+          error: mayClose && result.error === 'closed' ? 'closed' : isChanged ? 'NONE' : 'REQUEST_TIMED_OUT',
+          isChanged,
+        },
+        `${revoked}, ${JSON.stringify(fault)}`,
       )
     }
 })

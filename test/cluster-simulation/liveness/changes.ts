@@ -2,7 +2,7 @@
 import { createAcls, deleteAcls } from '../../../lib/client/admin/acls.ts'
 import { beginCall } from '../../../lib/client/admin/changes.ts'
 import { deleteTopics } from '../../../lib/client/admin/topics.ts'
-import { setPassword } from '../../../lib/client/admin/users.ts'
+import { deleteUser, setPassword } from '../../../lib/client/admin/users.ts'
 import { Cluster } from '../../../lib/client/cluster.ts'
 import { loginOf } from '../../../lib/client/sasl.ts'
 import { parseAddress } from '../../../lib/common/address.ts'
@@ -87,6 +87,7 @@ const revocations = {
   ],
   permission: [(admin) => deleteAcls(admin, [acl], 30_000), change],
   denial: [(admin) => createAcls(admin, [{ ...acl, permission: 'deny' }], 30_000), change],
+  user: [(admin) => deleteUser(admin, { name: 'bob', mechanisms: [mechanism, 'SCRAM-SHA-512'] }, 30_000), change],
   password: [(admin) => setPassword(admin, password('new'), 30_000), change],
 }
 
@@ -117,11 +118,11 @@ export const revokeBehindFirewall = (seed, { revoked, through, afterMs }) =>
   )
 
 /**
- * Rejects all links of a broker while its user makes a change, revokes something, and heals one or all links.
+ * Breaks all links of a broker while its user makes a change, revokes something, and heals one or all links.
  * Returns the response to the change, and whether it has taken effect.
  */
-export const holdChangeDuringRevocation = (seed, { revoked, healed }) =>
-  withCluster(seed, { roles: 3, configs: securityConfigs }, (scenario) =>
+export const holdChangeDuringRevocation = (seed, { fault, revoked, healed, configs = {} }) =>
+  withCluster(seed, { roles: 3, configs: { ...securityConfigs, ...configs } }, (scenario) =>
     withClient(scenario, async (admin) => {
       const { cluster, world } = scenario
       const at = cluster.nodes[0].running.quorum.leader - 1
@@ -131,12 +132,13 @@ export const holdChangeDuringRevocation = (seed, { revoked, healed }) =>
       await setPassword(admin, password('old'), 30_000)
       const connection = await connectAsUser(admin, rejected)
       const [toThird, toController] = [third, controller].map(({ machine }) =>
-        endAll([world.network.reject(machine, rejected.machine), world.network.reject(rejected.machine, machine)]),
+        endAll([world.network[fault](machine, rejected.machine), world.network[fault](rejected.machine, machine)]),
       )
       await admin.delay(100)
       const changing = change(connection).catch(() => 'closed')
       await (revocations[revoked]?.[0](admin) ?? createAcls(admin, [{ ...acl, principal: 'User:eve' }], 30_000))
-      await admin.delay(10_000)
+      // A short loss of packets leaves the connection open, so the first attempt is still delivered.
+      await admin.delay(fault === 'cut' ? 0 : 10_000)
       toThird()
       if (healed === 'all links') toController()
       const error = await changing
@@ -147,14 +149,15 @@ export const holdChangeDuringRevocation = (seed, { revoked, healed }) =>
 
 /**
  * Cuts all replicas of a topic off from a dedicated controller, but not from a last broker, and deletes the topic.
+ * If `isLastFenced`, that broker is down when the fault begins.
  * Returns the result of a write before the deletion, and the number of writes that were acknowledged after it.
  */
-export const deleteBehindFault = (seed, { fault, replicas }) =>
+export const deleteBehindFault = (seed, { fault, replicas, isLastFenced }) =>
   withCluster(seed, { roles: [...Array(replicas + 1).fill('broker'), 'controller'] }, (scenario) =>
     withClient(scenario, async (admin) => {
       const { nodes } = scenario.cluster
       const [cutOff, [last, controller]] = [nodes.slice(0, replicas), nodes.slice(replicas)]
-      admin.anyBroker = () => admin.broker(last.id)
+      admin.anyBroker = () => new Cluster({ bootstrap: [scenario.cluster.brokers[replicas]] }, admin.deps).anyBroker()
       await (
         await admin.anyBroker()
       ).request(
@@ -171,11 +174,16 @@ export const deleteBehindFault = (seed, { fault, replicas }) =>
           .catch(String)
       await admin.delay(1000)
       const before = await attempt()
+      if (isLastFenced) {
+        await new Promise((resolve) => scenario.cluster.stop(last, resolve))
+        await admin.delay(1000)
+      }
       for (const { machine } of cutOff) {
         scenario.world.network[fault](machine, controller.machine)
         scenario.world.network[fault](controller.machine, machine)
       }
-      await admin.delay(300)
+      if (isLastFenced) scenario.cluster.start(last)
+      await admin.delay(isLastFenced ? 5000 : 300)
       await deleteTopics(admin, ['lone'], 30_000)
       const attempts = Array.from({ length: 12 }, (_, index) => admin.delay(index ** 2 * 50).then(attempt))
       return { before, after: (await Promise.all(attempts)).filter((error) => error === 'NONE').length }

@@ -261,7 +261,9 @@ t.test('every kind of request and response survives a round trip', (t) => {
     for (let run = 0; run < 60; run++) {
       const request = { ...requests[kind](), kind } as ControllerRequest
       const history = { epochs: [{ epoch: 3, startOffset: 5, id: 9 }], committedEnd: 6 }
-      const change = run % 2 === 0 ? undefined : { epoch: 3, call: { id: 'call', attempt: run } }
+      const permissions = [{ operation: 'alter', type: 'topic', name: `topic-${run}` }]
+      const access = { principal: 'User:bob', host: '::1', permissions, allowsWithoutAcls: true, isStoredUser: true }
+      const change = run % 2 === 0 ? undefined : { epoch: 3, call: { id: 'call', attempt: run }, access }
       t.strictSame(
         decodeRequest(encodeRequest(request, 1234.2, 7, history, change)),
         { request, timeoutMs: 1235, number: 7, history, change },

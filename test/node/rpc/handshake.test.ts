@@ -61,6 +61,7 @@ t.test("the peer handshake's hello message carries the node's identity", (t) => 
       hasShareGroups: true,
       hasStreamsGroups: true,
       hasSegmentFiles: true,
+      checksAccess: true,
     },
   })
   t.equal(hello({}, 0).wantedNodeId, 0, 'the expected node id may be 0')

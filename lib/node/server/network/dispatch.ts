@@ -2,6 +2,7 @@
  * Decodes requests, calls their handlers and encodes the responses. As in Kafka, an invalid request results in an error
  * response or a closed connection. The same applies to a request that fails unexpectedly, whose error is logged.
  */
+import { adminChanges } from '../security/admin-changes.ts'
 import type { Authorizer } from '../../authorizer/authorizer.ts'
 import { forfeit } from '../../../common/buffer-pool.ts'
 import { ApiError, errorCode, type ErrorName } from '../../../common/errors.ts'
@@ -181,6 +182,7 @@ export class Dispatcher {
       apiVersion,
       clientId,
       authorizer,
+      permissions: authorizer !== undefined && adminChanges.has(handler.schema.key) ? [] : undefined,
       usage,
     }
     return { handler, header, request, context, connection, frame, startedAt: handler.timing?.now() }

@@ -71,6 +71,8 @@ export class Audit {
         if (!isAllowed) this.#deny(requester, { operation, resource })
         return isAllowed
       },
+      allowsWithoutAcls: authorizer.allowsWithoutAcls,
+      isSuperUser: (principal) => authorizer.isSuperUser(principal),
       allowsAny: (requester, operation, type) => authorizer.allowsAny(requester, operation, type),
     }
   }

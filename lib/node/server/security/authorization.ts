@@ -20,7 +20,10 @@ export const clusterResource: Resource & { readonly type: 'cluster' } = { type: 
 
 /** Whether the request's principal may perform `operation` on `resource`. */
 export function authorize(context: RequestContext, operation: AclOperation, resource: Resource): boolean {
-  return context.authorizer === undefined || context.authorizer.allows(context, operation, resource)
+  if (context.authorizer === undefined) return true
+  const isAllowed = context.authorizer.allows(context, operation, resource)
+  if (isAllowed) context.permissions?.push({ operation, type: resource.type, name: resource.name })
+  return isAllowed
 }
 
 /** Throws ApiError unless the request's principal may perform `operation` on the cluster. */

@@ -75,19 +75,27 @@ const codecs: Readonly<Record<string, (bytes: Buffer, sample: Sample) => Result>
   hello(bytes, { value }) {
     const { local, wanted } = value as { readonly local: LocalPeer; readonly wanted?: number }
     const hello = handshake.decodeHello(bytes)
-    const { metadataVersion: _, hasShareGroups, hasStreamsGroups, hasSegmentFiles, ...peer } = hello?.peer ?? {}
+    const {
+      metadataVersion: _,
+      hasShareGroups,
+      hasStreamsGroups,
+      hasSegmentFiles,
+      checksAccess,
+      ...peer
+    } = hello?.peer ?? {}
     const encoded = Buffer.from(handshake.encodeHello(local, wanted, { services: [] }))
     t.equal(hello?.services, undefined, 'the release lists no services')
     t.equal(hasSegmentFiles, false, 'the release does not support store format 4')
+    t.equal(checksAccess, false, 'the release does not authorize a change again')
     t.equal(hasStreamsGroups, false, 'the release does not support streams groups')
     t.equal(hasShareGroups, false, 'the release does not support share groups')
     t.equal(
-      encoded.subarray(-6).toString('hex'),
-      '600170017801',
-      'fields 12, 14 and 15 are appended, which the release ignores',
+      encoded.subarray(-9).toString('hex'),
+      '600170017801800101',
+      'fields 12, 14, 15 and 16 are appended, which the release ignores',
     )
     return {
-      encoded: encoded.subarray(0, -6),
+      encoded: encoded.subarray(0, -9),
       decoded: {
         local: { clusterId: hello?.clusterId, ...peer, release: hello?.release },
         wanted: hello?.wantedNodeId,

@@ -31,12 +31,6 @@ export function credentialsIn(image: () => SecurityImage): FindCredential {
   }
 }
 
-/** Whether the cluster stores a password for a principal. */
-export function hasCredentials({ credentials }: SecurityImage, principal: string): boolean {
-  const user = principal.slice('User:'.length)
-  return credentials.has(credentialKey(user, 'SCRAM-SHA-256')) || credentials.has(credentialKey(user, 'SCRAM-SHA-512'))
-}
-
 /** Returns a digest of a principal's credentials, which is equal on brokers that accept the same passwords. */
 export function credentialVersion({ credentials }: SecurityImage, principal: string): string {
   const keyOf = (mechanism: ScramMechanism): string =>
