@@ -2,7 +2,8 @@
  * Decides what a broker does without a lease. Doubt delays a request, and only proof or the end of the doubt fails it.
  * If the cluster has moved on, clients must go elsewhere, but if there is no quorum, they have nowhere better to go.
  */
-import type { Millis, NodeId, Offset } from '../../common/ids.ts'
+import type { Millis, NodeId, Offset, Uuid } from '../../common/ids.ts'
+import { type Deletion, mayBeDeleted, withDeletions } from './deletions.ts'
 import type { Grant } from './grants.ts'
 import type { Lease } from './lease.ts'
 import type { LeaseTimes } from './times.ts'
@@ -24,7 +25,9 @@ export interface PeerReport {
    * not send it.
    */
   readonly replacedEndOffset?: Offset | undefined
-  /** The end of the last deletion of a topic that had a replica on the asking broker. */
+  /** The latest deletions of topics that had a replica on the asking broker. */
+  readonly deletions?: readonly Deletion[] | undefined
+  /** The end of the last of them. Releases up to 0.8.0 report nothing else, so it may then concern any topic. */
   readonly deletedEndOffset?: Offset | undefined
 }
 
@@ -70,8 +73,8 @@ export class Evidence {
   #expiredSince: Millis = Infinity
   /** The oldest report of metadata that a peer with a lease has, and this broker has not received. */
   #missing: { readonly endOffset: Offset; since: Millis } | undefined
-  /** The highest `deletedEndOffset` of any peer. */
-  #deletedEnd: Offset = 0
+  /** The deletions that peers have reported, and this broker had not applied at that time. */
+  #deletions: readonly Deletion[] = []
   /** The send time of the latest ping that has a response. */
   #reportedAt: Millis = -Infinity
 
@@ -113,8 +116,10 @@ export class Evidence {
 
   /** Records the response to a ping that was sent at `sentAt`. */
   peerResponded(id: NodeId, sentAt: Millis, report: PeerReport, now: Millis): void {
-    const { leasedEndOffset, replacedEndOffset, deletedEndOffset = 0 } = report
-    this.#deletedEnd = Math.max(this.#deletedEnd, deletedEndOffset)
+    const { leasedEndOffset, replacedEndOffset, deletions: named = [], deletedEndOffset = 0 } = report
+    const deletions = named.length > 0 ? named : [{ topicId: undefined, endOffset: deletedEndOffset }]
+    const isMissing = ({ endOffset }: Deletion): boolean => endOffset > this.#surroundings.applied
+    this.#deletions = withDeletions(this.#deletions.filter(isMissing), deletions.filter(isMissing))
     this.#reportedAt = Math.max(this.#reportedAt, sentAt)
     const isPrompt = now - sentAt <= this.#times.promptMs
     const hasLease = leasedEndOffset !== undefined
@@ -143,9 +148,9 @@ export class Evidence {
     })
   }
 
-  /** Whether a peer has reported the deletion of one of this broker's topics, which its followers may also lack. */
-  get lacksDeletion(): boolean {
-    return this.#deletedEnd > this.#surroundings.applied
+  /** Whether a peer has reported the deletion of a topic, which its followers may also lack. */
+  lacksDeletion(topicId: Uuid): boolean {
+    return mayBeDeleted(this.#deletions, topicId, this.#surroundings.applied)
   }
 
   /**
@@ -154,7 +159,6 @@ export class Evidence {
    */
   soleLeadersUntil(now: Millis): Millis {
     if (now < this.#lease.endsAt) return this.#lease.endsAt
-    if (this.lacksDeletion) return -Infinity
     const isAsking = !this.hasWaited(now) || this.authority(now) === 'doubtful'
     return isAsking ? this.#reportedAt + this.#times.evidenceMs : Infinity
   }

@@ -1,7 +1,7 @@
 /** The shell of the lease (lib/node/liveness). It reads the clock, pings the peers, and reports the authority. */
 import { assert } from '../../common/assert.ts'
 import type { Clock, Logger, Timer } from '../../common/deps.ts'
-import type { Millis, NodeId } from '../../common/ids.ts'
+import type { Millis, NodeId, Uuid } from '../../common/ids.ts'
 import { markReached } from '../../common/mark.ts'
 import type { BrokerLease, LeadershipChecks } from '../broker/leadership/leadership-checks.ts'
 import { askedPeers, type Authority, Evidence, type Surroundings, type PeerReport } from '../liveness/authority.ts'
@@ -81,8 +81,8 @@ export class LeaseWatch implements BrokerLease {
     return this.#evidence.soleLeadersUntil(this.#now())
   }
 
-  get lacksDeletion(): boolean {
-    return this.isExpired && this.#evidence.lacksDeletion
+  lacksDeletion(topicId: Uuid): boolean {
+    return this.isExpired && this.#evidence.lacksDeletion(topicId)
   }
 
   get isHeartbeatOverdue(): boolean {

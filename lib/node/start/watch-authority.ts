@@ -4,6 +4,7 @@ import type { Millis, NodeId, Offset } from '../../common/ids.ts'
 import type { NodeBroker } from '../broker/broker.ts'
 import { pingBroker } from '../broker/leadership/follower-polls.ts'
 import type { PeerReport } from '../liveness/authority.ts'
+import { type Deletion, withDeletions } from '../liveness/deletions.ts'
 import { leaseTimes } from '../liveness/times.ts'
 import { replacedLeaders } from '../metadata/replaced-leaders.ts'
 import { noMajority } from '../quorum/no-majority.ts'
@@ -72,17 +73,22 @@ function hasSlowDisk({ view }: BrokerContext): boolean {
 export function peerReports(context: BrokerContext, lease: LeaseWatch): (asking: NodeId) => PeerReport {
   const replacedEnds = new Map<NodeId, Offset>()
   onLeadersReplaced(context, (replaced, endOffset) => replaced.forEach((id) => replacedEnds.set(id, endOffset)))
-  const deletedEnds = new Map<NodeId, Offset>()
+  const deletions = new Map<NodeId, readonly Deletion[]>()
   const unsubscribe = context.quorum.subscribe(({ deletedTopics }, { endOffset }) => {
-    for (const { partitions } of deletedTopics)
-      for (const { replicas } of partitions) for (const id of replicas) deletedEnds.set(id, endOffset)
+    const added = new Map<NodeId, Deletion[]>()
+    for (const { topicId, partitions } of deletedTopics)
+      for (const id of new Set(partitions.flatMap(({ replicas }) => replicas))) {
+        if (!added.has(id)) added.set(id, [])
+        added.get(id)?.push({ topicId, endOffset })
+      }
+    for (const [id, ofBroker] of added) deletions.set(id, withDeletions(deletions.get(id) ?? [], ofBroker))
   })
   context.shutdown.push(unsubscribe)
   return (asking) => ({
     leasedEndOffset:
       lease.isHeartbeatOverdue || lease.confirmedAt === -Infinity ? undefined : context.quorum.image.endOffset,
     replacedEndOffset: replacedEnds.get(asking) ?? 0,
-    deletedEndOffset: deletedEnds.get(asking),
+    deletions: deletions.get(asking),
   })
 }
 

@@ -33,6 +33,15 @@ t.test('followers that also lack a deletion do not let their leader acknowledge 
       )
 })
 
+t.test('the deletion of one topic does not stop the other topics of a broker without a lease', async (t) => {
+  for (const replicas of [2, 5])
+    t.strictSame(
+      await scenes.deleteBehindFault(seed, { fault: 'reject', replicas, deleted: 'other' }),
+      { before: 'NONE', after: 12 },
+      `${replicas} replicas`,
+    )
+})
+
 t.test('a change that waits for the controller does not outlive a revocation for its user', async (t) => {
   const faults = [
     { fault: 'reject', healed: 'all links' },

@@ -151,22 +151,17 @@ export const holdChangeDuringRevocation = (seed, { fault, revoked, healed, confi
  * Cuts all replicas of a topic off from a dedicated controller, but not from a last broker, and deletes the topic.
  * If `isLastFenced`, that broker is down when the fault begins.
  * Returns the result of a write before the deletion, and the number of writes that were acknowledged after it.
+ * With `deleted`, another topic of the same brokers is deleted instead.
  */
-export const deleteBehindFault = (seed, { fault, replicas, isLastFenced }) =>
+export const deleteBehindFault = (seed, { fault, replicas, isLastFenced, deleted = 'lone' }) =>
   withCluster(seed, { roles: [...Array(replicas + 1).fill('broker'), 'controller'] }, (scenario) =>
     withClient(scenario, async (admin) => {
       const { nodes } = scenario.cluster
       const [cutOff, [last, controller]] = [nodes.slice(0, replicas), nodes.slice(replicas)]
       admin.anyBroker = () => new Cluster({ bootstrap: [scenario.cluster.brokers[replicas]] }, admin.deps).anyBroker()
-      await (
-        await admin.anyBroker()
-      ).request(
-        api.createTopics,
-        topicOn(
-          'lone',
-          cutOff.map(({ id }) => id),
-        ),
-      )
+      const ids = cutOff.map(({ id }) => id)
+      for (const name of ['lone', 'other'])
+        await (await admin.anyBroker()).request(api.createTopics, topicOn(name, ids))
       const writer = () => new Cluster({ bootstrap: [scenario.cluster.brokers[0]] }, admin.deps).anyBroker()
       const attempt = () =>
         writer()
@@ -184,7 +179,7 @@ export const deleteBehindFault = (seed, { fault, replicas, isLastFenced }) =>
       }
       if (isLastFenced) scenario.cluster.start(last)
       await admin.delay(isLastFenced ? 5000 : 300)
-      await deleteTopics(admin, ['lone'], 30_000)
+      await deleteTopics(admin, [deleted], 30_000)
       const attempts = Array.from({ length: 12 }, (_, index) => admin.delay(index ** 2 * 50).then(attempt))
       return { before, after: (await Promise.all(attempts)).filter((error) => error === 'NONE').length }
     }),

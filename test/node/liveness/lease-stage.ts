@@ -65,7 +65,9 @@ export class LeaseStage {
     const state = [
       authority === 'leased' ? `leased until ${this.#lease.endsAt} ms` : authority,
       ...(relay === undefined ? [] : [`relays through ${relay}`]),
-      ...(now < evidence.soleLeadersUntil(now) ? [] : ['leaders without followers stop']),
+      ...(now < evidence.soleLeadersUntil(now) && (authority === 'leased' || !evidence.lacksDeletion('topic'))
+        ? []
+        : ['leaders without followers stop']),
     ].join(', ')
     if (state !== this.#state) this.#lines.push(`${now} ms: ${state}`)
     this.#state = state

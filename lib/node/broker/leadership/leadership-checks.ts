@@ -3,7 +3,7 @@
  * normally rules that out. Without a lease, the broker polls its followers (liveness/confirmations.ts).
  */
 import type { ErrorName } from '../../../common/errors.ts'
-import type { LeaderEpoch, Millis, NodeId } from '../../../common/ids.ts'
+import type { LeaderEpoch, Millis, NodeId, Uuid } from '../../../common/ids.ts'
 import type { Clock, Timer } from '../../../common/deps.ts'
 import { maximalIsr } from '../../replication/isr.ts'
 import type { Partition } from '../partition.ts'
@@ -27,7 +27,7 @@ export interface BrokerLease {
   /** The default is `survivor`. */
   readonly authority?: Authority
   /** See `Evidence.lacksDeletion`. */
-  readonly lacksDeletion?: boolean
+  lacksDeletion?(topicId: Uuid): boolean
   /** See `Evidence.soleLeadersUntil`. */
   readonly soleLeadersUntil?: Millis
   heartbeatSoon?(): void
@@ -203,7 +203,7 @@ export class LeadershipChecks implements ControllerContact<Partition> {
   }
 
   #confirmedUntil(partition: Partition): Millis {
-    if (this.#deps.lease?.lacksDeletion === true) return -Infinity
+    if (this.#deps.lease?.lacksDeletion?.(partition.topicPartition.topicId) === true) return -Infinity
     const candidates = this.#candidates(partition)
     if (candidates.length === 0) return this.#deps.lease?.soleLeadersUntil ?? Infinity
     return confirmedUntil(this.#confirmations.get(partition), partition.leaderEpoch, candidates)
