@@ -47,16 +47,19 @@ export class LeaseEnds {
 
   /** Records a decision about the image `before`. */
   appended(records: readonly MetadataRecord[], before: MetadataImage, now: Millis): void {
+    const leaders = new Set<NodeId>()
     for (const record of records) {
       if (record.type === 'registerBroker' || (record.type === 'fenceBroker' && record.reason === 'shutDown'))
         this.#endsAt.delete(record.brokerId)
       if (record.type !== 'removeTopic') continue
-      // A leader without a successor outlives its lease, until a peer reports the deletion (`Evidence.lacksDeletion`).
       for (const { leader, replicas } of before.topicsById.get(record.topicId)?.partitions ?? [])
-        for (const id of leader === -1 ? replicas : [leader]) {
-          const broker = before.brokers.get(id)
-          if (broker !== undefined && !hasShutDown(broker)) this.renewed(id, now)
-        }
+        if (leader !== -1) leaders.add(leader)
+        else for (const id of replicas) leaders.add(id)
+    }
+    // A leader without a successor outlives its lease, until a peer reports the deletion (`Evidence.lacksDeletion`).
+    for (const id of leaders) {
+      const broker = before.brokers.get(id)
+      if (broker !== undefined && !hasShutDown(broker)) this.renewed(id, now)
     }
   }
 

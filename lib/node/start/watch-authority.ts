@@ -76,11 +76,14 @@ export function peerReports(context: BrokerContext, lease: LeaseWatch): (asking:
   const deletions = new Map<NodeId, readonly Deletion[]>()
   const unsubscribe = context.quorum.subscribe(({ deletedTopics }, { endOffset }) => {
     const added = new Map<NodeId, Deletion[]>()
-    for (const { topicId, partitions } of deletedTopics)
-      for (const id of new Set(partitions.flatMap(({ replicas }) => replicas))) {
+    for (const { topicId, partitions } of deletedTopics) {
+      const brokers = new Set<NodeId>()
+      for (const { replicas } of partitions) for (const id of replicas) brokers.add(id)
+      for (const id of brokers) {
         if (!added.has(id)) added.set(id, [])
         added.get(id)?.push({ topicId, endOffset })
       }
+    }
     for (const [id, ofBroker] of added) deletions.set(id, withDeletions(deletions.get(id) ?? [], ofBroker))
   })
   context.shutdown.push(unsubscribe)
