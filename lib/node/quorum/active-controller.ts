@@ -243,15 +243,13 @@ export class ActiveController {
   }
 
   /** Computes the entries and the response for a request. Throws ApiError. */
-  #prepare(
+  *#prepare(
     state: UncommittedState,
     request: DecidedRequest,
     change?: AddressedChange,
   ): Steps<PreparedDecision<DecidedRequest>> {
     if (request.kind === 'registerBroker' || (request.kind === 'brokerHeartbeat' && !request.wantShutDown))
       this.#versions.admit(request.brokerId, state.image)
-    const error = this.#accessError(state.image.security, change?.access)
-    if (error !== undefined) throw error
     this.#comparisons.receive(state.image, request)
     const inputs: DecisionInputs = {
       config: this.#options.config,
@@ -263,7 +261,11 @@ export class ActiveController {
       demoted: this.#slowLeaders.demoted,
       now: this.#deps.clock.now(),
     }
-    return state.decide(request, inputs, change)
+    const prepared = yield* state.decide(request, inputs, change)
+    // A repeated change has no records, and must succeed even if its first attempt has revoked its own user's access.
+    const error = prepared.records.length > 0 ? this.#accessError(state.image.security, change?.access) : undefined
+    if (error !== undefined) throw error
+    return prepared
   }
 
   /** Appends the entries of a decision. Throws ApiError. */

@@ -58,7 +58,7 @@ export function accessOf({ security }: MetadataImage, origin: ChangeOrigin | und
   const { principal, host = '', authorizer, permissions: allowed = [] } = origin ?? {}
   if (principal === undefined) return undefined
   const permissions = authorizer?.isSuperUser(principal) === false ? allowed : []
-  const isStoredUser = hasCredentials(security, principal)
+  const isStoredUser = origin?.isStoredUser ?? hasCredentials(security, principal)
   if (permissions.length === 0 && !isStoredUser) return undefined
   return { principal, host, permissions, allowsWithoutAcls: authorizer?.allowsWithoutAcls === true, isStoredUser }
 }

@@ -34,6 +34,8 @@ export interface ChangeOrigin extends ClientChange {
   /** The principal for which the change has been authorized. */
   readonly principal?: string | undefined
   readonly host?: string | undefined
+  /** True if the client has authenticated with a stored password, whose user may have been deleted since. */
+  readonly isStoredUser?: boolean | undefined
   readonly authorizer?: Authorizer | undefined
   /** The operations that the authorizer has allowed for the request. They are collected only for changes. */
   readonly permissions?: Permission[] | undefined

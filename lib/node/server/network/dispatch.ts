@@ -183,6 +183,7 @@ export class Dispatcher {
       clientId,
       authorizer,
       permissions: authorizer !== undefined && adminChanges.has(handler.schema.key) ? [] : undefined,
+      isStoredUser: connection.isStoredUser,
       usage,
     }
     return { handler, header, request, context, connection, frame, startedAt: handler.timing?.now() }

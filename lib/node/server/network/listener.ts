@@ -142,7 +142,11 @@ export class Listener {
       this.#deps.quotas.admit(socket, () => {
         this.#waiting.delete(socket)
         const provisional = isStored ? deps.dispatcher.staleRequests?.authenticated(principal) : undefined
-        const connection = new Connection(socket, { listener, principal, host, provisional, tcpSocket }, deps)
+        const connection = new Connection(
+          socket,
+          { listener, principal, host, provisional, isStoredUser: isStored, tcpSocket },
+          deps,
+        )
         this.#connections.add(connection)
         if (isStored) this.#storedUsers.set(connection, principal)
         if (isCurrent()) socket.write(delegationAccepted)

@@ -87,7 +87,12 @@ export class SaslAuthenticator implements RequestDispatcher {
       if (session !== undefined && this.#options.clock.monotonic() < session.expiresAt)
         return this.#dispatcher.dispatch(
           frame,
-          (session.context ??= { ...connection, principal: session.principal, provisional: session.provisional }),
+          (session.context ??= {
+            ...connection,
+            principal: session.principal,
+            provisional: session.provisional,
+            isStoredUser: this.#options.storedMechanisms.includes(session.mechanism),
+          }),
         )
     } else if (key === saslAuthenticate.key) {
       return this.#handleSaslRequest(frame, connection)
