@@ -40,7 +40,11 @@ async function stillWorks(t: Test, node: NodeProcess, mayLackBroker = false): Pr
   // A fuzzed request may have replaced the broker's registration, in which case no topic can be created.
   const hasNoBroker = (error: unknown): boolean =>
     mayLackBroker && error instanceof ResponseError && error.code === errorCode('INVALID_REPLICATION_FACTOR')
-  t.ok(await createTopic(wire, 'afterwards', 1).then(() => true, hasNoBroker), 'it serves its clients')
+  const failure = await createTopic(wire, 'afterwards', 1).then(
+    () => undefined,
+    (error) => (hasNoBroker(error) ? undefined : String(error)),
+  )
+  t.equal(failure, undefined, 'it serves its clients')
   wire.close()
 }
 

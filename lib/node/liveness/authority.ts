@@ -38,17 +38,12 @@ export interface Surroundings {
   readonly applied: Offset
   /** The connected brokers. A dead process disconnects immediately, and a silent one after a timeout. */
   readonly peers: readonly NodeId[]
-  /** The other connected brokers. Stale metadata may be wrong about them, so they are asked, but need not respond. */
+  /** The other connected brokers. Stale metadata may be wrong about them, so they are asked about deletions. */
   readonly fencedPeers?: readonly NodeId[]
   /** False if too few voters are connected to elect a controller. */
   readonly mayHaveQuorum: boolean
   /** A broker reports an unwritable disk to the controller, which then moves its leaderships. */
   readonly disk: 'good' | 'slow' | 'unwritable'
-}
-
-/** Returns the brokers that are asked while a heartbeat is overdue. */
-export function askedPeers({ peers, fencedPeers = [] }: Surroundings): readonly NodeId[] {
-  return [...peers, ...fencedPeers]
 }
 
 /** The latest response of a peer or the controller. */
@@ -116,10 +111,8 @@ export class Evidence {
 
   /** Records the response to a ping that was sent at `sentAt`. */
   peerResponded(id: NodeId, sentAt: Millis, report: PeerReport, now: Millis): void {
-    const { leasedEndOffset, replacedEndOffset, deletions: named = [], deletedEndOffset = 0 } = report
-    const deletions = named.length > 0 ? named : [{ topicId: undefined, endOffset: deletedEndOffset }]
-    const isMissing = ({ endOffset }: Deletion): boolean => endOffset > this.#surroundings.applied
-    this.#deletions = withDeletions(this.#deletions.filter(isMissing), deletions.filter(isMissing))
+    const { leasedEndOffset, replacedEndOffset } = report
+    this.deletionsReported(report)
     this.#reportedAt = Math.max(this.#reportedAt, sentAt)
     const isPrompt = now - sentAt <= this.#times.promptMs
     const hasLease = leasedEndOffset !== undefined
@@ -134,6 +127,13 @@ export class Evidence {
     this.#responded(id, response, now)
   }
 
+  /** Records only the deletions in a response, which hold whatever the state of its sender is. */
+  deletionsReported({ deletions: named = [], deletedEndOffset = 0 }: PeerReport): void {
+    const deletions = named.length > 0 ? named : [{ topicId: undefined, endOffset: deletedEndOffset }]
+    const isMissing = ({ endOffset }: Deletion): boolean => endOffset > this.#surroundings.applied
+    this.#deletions = withDeletions(this.#deletions.filter(isMissing), deletions.filter(isMissing))
+  }
+
   /** Whether the heartbeat has been overdue for so long that all healthy peers have responded. */
   hasWaited(now: Millis): boolean {
     return now - this.#askingSince >= this.#times.promptMs
@@ -142,7 +142,7 @@ export class Evidence {
   /** Returns a peer that can respond in this broker's place, if the lease has expired. */
   relay(now: Millis): NodeId | undefined {
     if (now < this.#lease.endsAt) return undefined
-    return askedPeers(this.#surroundings).find((id) => {
+    return this.#surroundings.peers.find((id) => {
       const response = this.#responses.get(id)
       return response !== undefined && response.canRelay && now < response.validUntil
     })

@@ -4,7 +4,7 @@ import type { Clock, Logger, Timer } from '../../common/deps.ts'
 import type { Millis, NodeId, Uuid } from '../../common/ids.ts'
 import { markReached } from '../../common/mark.ts'
 import type { BrokerLease, LeadershipChecks } from '../broker/leadership/leadership-checks.ts'
-import { askedPeers, type Authority, Evidence, type Surroundings, type PeerReport } from '../liveness/authority.ts'
+import { type Authority, Evidence, type Surroundings, type PeerReport } from '../liveness/authority.ts'
 import type { Grant } from '../liveness/grants.ts'
 import { Lease, type MetadataProgress } from '../liveness/lease.ts'
 import type { LeaseTimes } from '../liveness/times.ts'
@@ -184,7 +184,7 @@ export class LeaseWatch implements BrokerLease {
       'a lease ends at most one session timeout after its heartbeat was sent',
     )
     const isOverdue = now >= lease.overdueAt
-    if (isOverdue && now >= this.#pingAt) this.#askPeers(askedPeers(observed), now)
+    if (isOverdue && now >= this.#pingAt) this.#askPeers(observed, now)
     this.#followedUntil = authority === 'doubtful' ? (this.leaders?.followedUntil ?? Infinity) : -Infinity
     const nextAt = Math.min(
       isOverdue ? this.#pingAt : lease.overdueAt,
@@ -203,14 +203,17 @@ export class LeaseWatch implements BrokerLease {
     if (!this.#isClosed) this.#timer = this.#deps.clock.after(delayMs, () => this.#check())
   }
 
-  #askPeers(peers: readonly NodeId[], now: Millis): void {
+  #askPeers({ peers: unfenced, fencedPeers = [] }: Surroundings, now: Millis): void {
+    const peers = [...unfenced, ...fencedPeers]
     this.#pingAt = now + this.#times.pingIntervalMs
     this.leaders?.heartbeatOverdue()
     const first = this.#nextPeer < peers.length ? this.#nextPeer : 0
     this.#nextPeer = first + maxAskedPeers
     for (const id of peers.slice(first, this.#nextPeer))
       void this.#deps.ping(id, this.#times.leaseMs).then((report) => {
-        if (report !== undefined) this.#evidence.peerResponded(id, now, report, this.#now())
+        if (report === undefined) return
+        if (unfenced.includes(id)) this.#evidence.peerResponded(id, now, report, this.#now())
+        else this.#evidence.deletionsReported(report)
       })
   }
 
