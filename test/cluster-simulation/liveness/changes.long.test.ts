@@ -67,6 +67,13 @@ t.test('a change that waits for the controller does not outlive a revocation for
     }
 })
 
+t.test('a deletion of a topic, for which its broker catches up first, does not outlive its user', async (t) => {
+  for (const revoked of ['user', 'nothing of this user']) {
+    const scene = { fault: 'reject', healed: 'all links', revoked, isDeletion: true }
+    t.equal((await scenes.holdChangeDuringRevocation(seed, scene)).isChanged, revoked !== 'user', revoked)
+  }
+})
+
 t.test("another client's change waits for a quorum that returns after 40 seconds", async (t) => {
   const rejections = {
     unregisterBroker: ['BROKER_ID_NOT_REGISTERED'],

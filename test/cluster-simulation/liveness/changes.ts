@@ -54,6 +54,11 @@ async function change(connection) {
   return errorName(responses[0].errorCode)
 }
 
+async function deleteTopic(connection) {
+  const request = { topics: [{ name: 'topic-0', topicId: zeroUuid }], topicNames: [], timeoutMs }
+  return errorName((await connection.request(api.deleteTopics, request)).responses[0].errorCode)
+}
+
 const acl = {
   resourceType: 'topic',
   resourceName: '*',
@@ -121,7 +126,7 @@ export const revokeBehindFirewall = (seed, { revoked, through, afterMs }) =>
  * Breaks all links of a broker while its user makes a change, revokes something, and heals one or all links.
  * Returns the response to the change, and whether it has taken effect.
  */
-export const holdChangeDuringRevocation = (seed, { fault, revoked, healed, configs = {} }) =>
+export const holdChangeDuringRevocation = (seed, { fault, revoked, healed, configs = {}, isDeletion }) =>
   withCluster(seed, { roles: 3, configs: { ...securityConfigs, ...configs } }, (scenario) =>
     withClient(scenario, async (admin) => {
       const { cluster, world } = scenario
@@ -135,7 +140,7 @@ export const holdChangeDuringRevocation = (seed, { fault, revoked, healed, confi
         endAll([world.network[fault](machine, rejected.machine), world.network[fault](rejected.machine, machine)]),
       )
       await admin.delay(100)
-      const changing = change(connection).catch(() => 'closed')
+      const changing = (isDeletion ? deleteTopic : change)(connection).catch(() => 'closed')
       await (revocations[revoked]?.[0](admin) ?? createAcls(admin, [{ ...acl, principal: 'User:eve' }], 30_000))
       // A short loss of packets leaves the connection open, so the first attempt is still delivered.
       await admin.delay(fault === 'cut' ? 0 : 10_000)
@@ -143,7 +148,8 @@ export const holdChangeDuringRevocation = (seed, { fault, revoked, healed, confi
       if (healed === 'all links') toController()
       const error = await changing
       await admin.delay(5000)
-      return { error, isChanged: controller.running.quorum.image.configs.has('topic/topic-0') }
+      const { image } = controller.running.quorum
+      return { error, isChanged: image.configs.has('topic/topic-0') || !image.topicsByName.has('topic-0') }
     }),
   )
 
