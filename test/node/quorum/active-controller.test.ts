@@ -61,8 +61,8 @@ async function start({ image = threeBrokers().image, status = {}, budgetMs = 10,
     { replica, peerView, clock, turns: new Turns(clock, budgetMs), logger, random: new CountingRandom() },
   )
   await turn()
-  const send = async (request, change) => {
-    const watched = watch(controller.request(request, 1000, change))
+  const send = async (request) => {
+    const watched = watch(controller.request(request, 1000))
     await turn()
     return watched
   }
@@ -77,8 +77,7 @@ async function start({ image = threeBrokers().image, status = {}, budgetMs = 10,
       controller.peerFailed()
     },
     /** Returns the error of a request, or else the kind of its outcome. */
-    outcomeOf: (request, change) =>
-      send(request, change).then(({ result }) => result.error?.error ?? result.kind ?? result),
+    outcomeOf: (request) => send(request).then(({ result }) => result.error?.error ?? result.kind ?? result),
     takeLines: () => logger.lines.splice(0),
     takeMessages: () => logger.lines.splice(0).map(([message]) => message),
   }
@@ -489,28 +488,3 @@ t.test('a long decision is repeated if the log has changed meanwhile, and droppe
   t.strictSame(await second, notActive)
   t.equal(replica.latest.topicsByName.has('c'), false)
 })
-
-t.test(
-  'a change needs its permission at the controller, unless it repeats a change that has taken effect',
-  async (t) => {
-    const node = await start()
-    const resource = { resourceType: 'cluster', resourceName: 'kafka-cluster', patternType: 'literal' }
-    const acl = { ...resource, principal: 'User:bob', host: '*', operation: 'alter', permission: 'allow' }
-    const permissions = [{ operation: 'alter', type: 'cluster', name: 'kafka-cluster' }]
-    const access = {
-      principal: 'User:bob',
-      host: '10.0.0.1',
-      permissions,
-      allowsWithoutAcls: false,
-      isStoredUser: false,
-    }
-    const [grant, revoke] = [
-      { kind: 'createAcls', acls: [acl] },
-      { kind: 'deleteAcls', filters: [acl] },
-    ]
-    t.equal(await node.outcomeOf(grant), 'answered')
-    t.equal(await node.outcomeOf(revoke, { epoch: 5, access }), 'answered', 'bob revokes his own permission')
-    t.equal(await node.outcomeOf(revoke, { epoch: 5, access }), 'answered', 'the retry succeeds')
-    t.equal(await node.outcomeOf(grant, { epoch: 5, access }), 'REQUEST_TIMED_OUT', 'another change fails')
-  },
-)
