@@ -17,6 +17,7 @@ const access = { principal: 'User:bob', host: '10.0.0.1', permissions, allowsWit
 t.test('a change needs its permission, unless it repeats a change that has taken effect', async (t) => {
   const [clock, peerView] = [new SimulatedClock(), new PeerView(2000)]
   const replica = new FakeReplica({}, new Cluster([{ id: 1 }, { id: 2 }, { id: 3 }]).image)
+  replica.commitsAtOnce = true
   // The first ACL of a cluster needs all nodes to be connected.
   for (const nodeId of [2, 3])
     peerView.connected({ nodeId, incarnationId: `incarnation-${nodeId}`, metadataVersion: 9 })
