@@ -217,7 +217,7 @@ function polling(epochOf, lease, { isr = [1, 2], added = [], elr = [], others = 
 }
 
 t.test('a leader without a lease needs a recent confirmation of its epoch from every electable replica', async (t) => {
-  // Node 2 confirms the epoch. Node 3 already follows the next epoch, unless the case says otherwise.
+  // Node 2 confirms the epoch. Node 3 already follows the next epoch, unless the case overrides that.
   const cases = {
     confirmed: { mayBeReplaced: false },
     confirmedByTwo: { isr: [1, 2, 3], ofThird: 3, mayBeReplaced: false },

@@ -33,6 +33,7 @@ t.test('a repair keeps the latest value of every key, and brings back no deleted
     }
   }
   for (const [event, times] of [...events].sort()) t.comment(`${event}: ${times}`)
+  // Each history checks its own result and throws. A single repeated history cannot reach all events.
   if (count === 1) return t.pass('the history ended with the expected table')
   t.strictSame(
     requiredEvents.filter((event) => !events.has(event)),
