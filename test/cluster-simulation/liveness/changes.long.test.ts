@@ -69,8 +69,17 @@ t.test('a change that waits for the controller does not outlive a revocation for
 
 t.test('a deletion of a topic, for which its broker catches up first, does not outlive its user', async (t) => {
   for (const revoked of ['user', 'nothing of this user']) {
-    const scene = { fault: 'reject', healed: 'all links', revoked, isDeletion: true }
+    const scene = { fault: 'reject', healed: 'all links', revoked, kind: 'deletion' }
     t.equal((await scenes.holdChangeDuringRevocation(seed, scene)).isChanged, revoked !== 'user', revoked)
+  }
+})
+
+t.test('the automatic creation of a topic does not outlive a revocation for its user', async (t) => {
+  for (const revoked of ['permission', 'denial', 'user', 'nothing of this user']) {
+    const configs = { 'auto.create.topics.enable': 'true' }
+    const scene = { fault: 'cut', healed: 'all links', revoked, configs, kind: 'automatic creation' }
+    const { isChanged } = await scenes.holdChangeDuringRevocation(seed, scene)
+    t.equal(isChanged, revoked === 'nothing of this user', revoked)
   }
 })
 

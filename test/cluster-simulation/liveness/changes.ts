@@ -59,6 +59,13 @@ async function deleteTopic(connection) {
   return errorName((await connection.request(api.deleteTopics, request)).responses[0].errorCode)
 }
 
+async function createAutomatically(connection) {
+  const request = { topics: [{ name: 'new', topicId: zeroUuid }], allowAutoTopicCreation: true }
+  return errorName((await connection.request(api.metadata, request)).topics[0].errorCode)
+}
+
+const changes = { config: change, deletion: deleteTopic, 'automatic creation': createAutomatically }
+
 const acl = {
   resourceType: 'topic',
   resourceName: '*',
@@ -126,7 +133,7 @@ export const revokeBehindFirewall = (seed, { revoked, through, afterMs }) =>
  * Breaks all links of a broker while its user makes a change, revokes something, and heals one or all links.
  * Returns the response to the change, and whether it has taken effect.
  */
-export const holdChangeDuringRevocation = (seed, { fault, revoked, healed, configs = {}, isDeletion }) =>
+export const holdChangeDuringRevocation = (seed, { fault, revoked, healed, configs = {}, kind = 'config' }) =>
   withCluster(seed, { roles: 3, configs: { ...securityConfigs, ...configs } }, (scenario) =>
     withClient(scenario, async (admin) => {
       const { cluster, world } = scenario
@@ -140,7 +147,7 @@ export const holdChangeDuringRevocation = (seed, { fault, revoked, healed, confi
         endAll([world.network[fault](machine, rejected.machine), world.network[fault](rejected.machine, machine)]),
       )
       await admin.delay(100)
-      const changing = (isDeletion ? deleteTopic : change)(connection).catch(() => 'closed')
+      const changing = changes[kind](connection).catch(() => 'closed')
       await (revocations[revoked]?.[0](admin) ?? createAcls(admin, [{ ...acl, principal: 'User:eve' }], 30_000))
       // A short loss of packets leaves the connection open, so the first attempt is still delivered.
       await admin.delay(fault === 'cut' ? 0 : 10_000)
@@ -149,7 +156,8 @@ export const holdChangeDuringRevocation = (seed, { fault, revoked, healed, confi
       const error = await changing
       await admin.delay(5000)
       const { image } = controller.running.quorum
-      return { error, isChanged: image.configs.has('topic/topic-0') || !image.topicsByName.has('topic-0') }
+      const { topicsByName: topics } = image
+      return { error, isChanged: image.configs.has('topic/topic-0') || !topics.has('topic-0') || topics.has('new') }
     }),
   )
 

@@ -23,7 +23,13 @@ import type { MetadataImage, TopicImage } from '../../metadata/image.ts'
 import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
 import { metadata } from '../../../protocol/schemas/03-metadata.ts'
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
-import { authorize, authorizedOperations, clusterResource, operationsOmitted } from '../security/authorization.ts'
+import {
+  authorize,
+  authorizedOperations,
+  clusterResource,
+  contextForChange,
+  operationsOmitted,
+} from '../security/authorization.ts'
 import { AutoCreation } from './shared/auto-creation.ts'
 import { DescribedPartitions } from './shared/described-partitions.ts'
 import { controllerOf, liveBrokers } from './shared/topics.ts'
@@ -57,10 +63,10 @@ export function metadataApi(services: Services): ApiHandler {
           if (authorize(context, 'describe', { type: 'topic', name: topic.name })) all.push(describe(topic))
         return buildResponse(services, request, all, context)
       }
-      const { missing, denied } = findMissingTopics(services, request, context)
+      const { missing, denied, creator } = findMissingTopics(services, request, context)
       // Newer versions do not wait for the topic to be created. If creation fails, the client's retry triggers it
       // again.
-      const creation = missing.length === 0 ? undefined : creations.create(missing, context)
+      const creation = missing.length === 0 ? undefined : creations.create(missing, creator)
       const waits = creation !== undefined && context.apiVersion <= lastVersionOfKafkajs
       const creationErrors = waits ? await creation : undefined
       if (waits) await turns.next(metadata.name)
@@ -103,6 +109,7 @@ function findMissingTopics({ config, quorum, isCutOff }: Services, request: Requ
   const denied = new Map<string, ErrorName>()
   if (!config['auto.create.topics.enable'] || !request.allowAutoTopicCreation || isCutOff?.() === true)
     return { missing: [], denied }
+  let creator: RequestContext | undefined
   for (const { topicId, name } of request.topics ?? []) {
     if (
       topicId !== zeroUuid ||
@@ -112,12 +119,13 @@ function findMissingTopics({ config, quorum, isCutOff }: Services, request: Requ
       !authorize(context, 'describe', { type: 'topic', name })
     )
       continue
+    creator ??= contextForChange(context)
     const mayCreate =
-      authorize(context, 'create', clusterResource) || authorize(context, 'create', { type: 'topic', name })
+      authorize(creator, 'create', clusterResource) || authorize(creator, 'create', { type: 'topic', name })
     if (mayCreate) missing.add(name)
     else denied.set(name, 'TOPIC_AUTHORIZATION_FAILED')
   }
-  return { missing: [...missing], denied }
+  return { missing: [...missing], denied, creator }
 }
 
 /** Returns a function that describes the topics of `image` in the response to one request. */

@@ -26,6 +26,11 @@ export function authorize(context: RequestContext, operation: AclOperation, reso
   return isAllowed
 }
 
+/** Returns the context for a change that a request makes as a side effect, which the controller authorizes again. */
+export function contextForChange(context: RequestContext): RequestContext {
+  return { ...context, permissions: [] }
+}
+
 /** Throws ApiError unless the request's principal may perform `operation` on the cluster. */
 export function requireCluster(context: RequestContext, operation: AclOperation): void {
   if (!authorize(context, operation, clusterResource))

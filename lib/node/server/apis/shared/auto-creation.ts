@@ -14,6 +14,7 @@ import {
   initialSettings,
 } from '../../../../config/internal-topics.ts'
 import type { TopicToCreate } from '../../../controller/requests.ts'
+import type { ChangeOrigin } from '../../../quorum/types.ts'
 import type { Services, RequestContext } from '../../handler.ts'
 import { topicDefaults } from './configs.ts'
 import { controllerTimeoutMs } from './controller-timeout.ts'
@@ -41,12 +42,14 @@ export class AutoCreation {
 
   /**
    * Creates topics with the default partition count and replication factor, or with the settings for internal topics.
-   * Resolves with the errors by topic, and never rejects. The audit log names `requester` as the creator.
+   * Resolves with the errors by topic, and never rejects. The creation needs the permissions of `requester`.
    */
   async create(names: readonly string[], requester?: RequestContext): Promise<ReadonlyMap<string, ErrorName>> {
     const fresh = names.filter((name) => !this.#pending.has(name))
     if (fresh.length > 0) {
-      const request = this.#createIfEnoughBrokers(fresh)
+      // Other clients may share the creation, so it neither ends with this client nor waits longer for it.
+      const origin = requester && { ...requester, call: undefined, isAbandoned: undefined }
+      const request = this.#createIfEnoughBrokers(fresh, origin)
       request.catch((error: unknown) =>
         this.#services.logger.error({ err: error, topics: fresh }, 'unexpected error while creating topics'),
       )
@@ -77,12 +80,15 @@ export class AutoCreation {
     this.#services.logger.child({ name: 'audit' }).info(fields, `Metadata: ${fields.what}`)
   }
 
-  async #createIfEnoughBrokers(names: readonly string[]): Promise<ReadonlyMap<string, ErrorName>> {
+  async #createIfEnoughBrokers(
+    names: readonly string[],
+    origin: ChangeOrigin | undefined,
+  ): Promise<ReadonlyMap<string, ErrorName>> {
     const early = names.filter((name) => isManagedTopic(name) && this.#awaitsBrokers(name))
-    if (early.length === 0) return this.#create(names)
+    if (early.length === 0) return this.#create(names, origin)
     const errors = new Map<string, ErrorName>(early.map((name) => [name, 'INVALID_REPLICATION_FACTOR']))
     const others = names.filter((name) => !errors.has(name))
-    if (others.length > 0) for (const [name, error] of await this.#create(others)) errors.set(name, error)
+    if (others.length > 0) for (const [name, error] of await this.#create(others, origin)) errors.set(name, error)
     return errors
   }
 
@@ -140,12 +146,16 @@ export class AutoCreation {
     }
   }
 
-  async #create(names: readonly string[]): Promise<ReadonlyMap<string, ErrorName>> {
+  async #create(names: readonly string[], origin: ChangeOrigin | undefined): Promise<ReadonlyMap<string, ErrorName>> {
     const { quorum, random, logger } = this.#services
     const topics = names.map((name): TopicToCreate => ({ ...this.#topic(name), topicId: random.uuid() }))
     const errors = new Map<string, ErrorName>()
     try {
-      const created = await quorum.request({ kind: 'createTopics', topics, validateOnly: false }, controllerTimeoutMs)
+      const created = await quorum.request(
+        { kind: 'createTopics', topics, validateOnly: false },
+        controllerTimeoutMs,
+        origin,
+      )
       for (const { name, failed } of created.topics)
         if (failed !== undefined && failed.error !== 'TOPIC_ALREADY_EXISTS') errors.set(name, failed.error)
     } catch (error) {

@@ -3,6 +3,7 @@ import { ApiError, errorName } from '../../../../common/errors.ts'
 import type { Millis } from '../../../../common/ids.ts'
 import type { InternalTopic } from '../../../coordinator/groups/records.ts'
 import type { RequestContext, Services } from '../../handler.ts'
+import { contextForChange } from '../../security/authorization.ts'
 import { createTopicsFor } from '../19-create-topics.ts'
 import { controllerTimeoutMs } from './controller-timeout.ts'
 
@@ -57,7 +58,7 @@ export class StreamsTopicCreation {
     try {
       const request = { topics, timeoutMs: controllerTimeoutMs, validateOnly: false }
       // In the newest version, the mutation quota rejects topics instead of delaying a response.
-      const response = await createTopicsFor(this.#services, request, { ...context, apiVersion: 7 })
+      const response = await createTopicsFor(this.#services, request, contextForChange({ ...context, apiVersion: 7 }))
       const failed = response.topics.find(
         ({ errorCode }) => errorCode !== 0 && errorName(errorCode) !== 'TOPIC_ALREADY_EXISTS',
       )
