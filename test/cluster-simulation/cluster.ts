@@ -134,7 +134,8 @@ export class SimulatedCluster {
       })
       starting.then(
         (running) => {
-          if (node.process === process) node.running = running
+          // A node can fail in the turn in which it becomes ready.
+          if (process.isAlive) node.running = running
         },
         (error: unknown) => this.#end(node, error),
       )
