@@ -40,5 +40,5 @@ export function quorumOf(status, decide = async () => answered) {
     { nodeId: 1, requestTimeoutMs: 5000 },
     { ...deps, logger: { warn: () => undefined } },
   )
-  return { quorum, clock, replica, told, sent, change: (fields) => replica.change(fields) }
+  return { quorum, clock, replica, told, sent, peerView: deps.peerView, change: (fields) => replica.change(fields) }
 }

@@ -48,6 +48,19 @@ t.test('a request waits for a leader until its timeout or a shutdown, or briefly
   })
 })
 
+t.test('a change that a revocation can concern waits longer only if every voter authorizes it again', async (t) => {
+  const choices = { checksAccess: booleans, isConnected: booleans, isStoredUser: booleans }
+  await checkCombinations(t, choices, async ({ checksAccess, isConnected, isStoredUser }) => {
+    const { quorum, replica, peerView, timed } = nodeWith({})
+    replica.image = { ...replica.image, voters: { voters } }
+    peerView.connected({ nodeId: 2, incarnationId: 'second', checksAccess })
+    if (!isConnected) peerView.failed({ nodeId: 2, isRefused: false, registered: 'second' }, 0)
+    const origin = { principal: 'User:bob', isStoredUser, isAbandoned: () => false }
+    const at = checksAccess || !isStoredUser ? between(50_000, 59_000) : 5000
+    checkMatch(await timed(quorum.request(unregister, 5000, origin)), { value: 'NOT_CONTROLLER', at })
+  })
+})
+
 t.test('the result of a retried request depends on whether an attempt may have taken effect', async (t) => {
   const harmless = ['notActive', 'unreachable', 'busy', 'refused', 'unsupported']
   const choices = { kind: [...harmless, 'unknown', 'closed', 'timeout', 'failed'], recovers: booleans }

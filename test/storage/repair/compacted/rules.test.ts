@@ -1,9 +1,11 @@
 /** The rules by which a compacted log accepts or rejects the batches of a replica that has compacted differently. */
 import t, { type Test } from 'tap'
+import { unpooled } from '../../../../lib/common/buffer-pool.ts'
 import { baseOffset } from '../../../../lib/common/record-batch.ts'
 import { markerBytes } from '../../../../lib/common/transaction-marker.ts'
 import { readRecords } from '../../../../lib/protocol/records/batch-reader.ts'
 import { drain } from '../../stores.ts'
+import { repairAsBroker } from './broker-repair.ts'
 import { deleteSegmentFiles, zeroBatch, zeroFirstReplacement } from './corruption.ts'
 import { deleteRetentionMs, Replica } from './replica.ts'
 import { Writer } from './writer.ts'
@@ -197,6 +199,37 @@ t.test('a leader keeps a tombstone that the source has purged while a follower i
   own.isBeingCopied = false
   await own.repairFrom([source])
   t.strictSame(own.log.corruptRanges, [])
+})
+
+t.test("a broker's repair gives up a purged tombstone only if no follower is copying its log", async (t) => {
+  for (const role of ['leader', 'follower'])
+    for (const isFullyReplicated of [true, false]) {
+      const { own, source, compact, purge } = await pair(t, deletion)
+      await compact(own, 3)
+      await purge(source)
+      await zeroBatch(own, 2)
+      await repairAsBroker(own, source, { role, isFullyReplicated })
+      const isKept = role === 'leader' && !isFullyReplicated
+      t.strictSame(own.log.corruptRanges, isKept ? [{ from: 2, to: 3 }] : [], `${role}, ${isFullyReplicated}`)
+    }
+})
+
+t.test('a source does not state a compaction that ran after it had read its copies', async (t) => {
+  const { own, source, expected, compact, purge } = await pair(t, deletion)
+  await compact(own, 3)
+  // The repair gives the log the deleted value back, unless the log takes the source's word that it is gone.
+  const read = source.log.read.bind(source.log)
+  source.log.read = async (...args) => {
+    source.log.read = read
+    const result = await read(...args)
+    const batches = result.batches.map(unpooled)
+    await compact(source, 3)
+    return { ...result, batches }
+  }
+  await zeroBatch(own, 0)
+  await own.repairFrom([source])
+  await purge(own)
+  t.strictSame(await own.view('indexes'), expected)
 })
 
 t.test('a log keeps a marker that the source has purged while it has records of the transaction', async (t) => {
