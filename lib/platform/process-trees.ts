@@ -1,13 +1,9 @@
-/** Starts a user's command, and controls it together with all processes that it starts. */
+/** Finds a user's command, controls it together with all processes that it starts, and cleans up after a kill. */
 import { type ChildProcess, spawn, type SpawnOptions, spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { basename, delimiter, dirname, extname, join } from 'node:path'
-import crossSpawn from 'cross-spawn'
 import { hasOnlyZombies } from './process-table.ts'
 import { isWindows, windowsProgram } from './system.ts'
-
-/** Whether a command can run in its own process group. On Windows, it shares the console and receives its events. */
-export const hasProcessGroups = !isWindows
 
 /** Returns the file that a shell would run for a program, or undefined if there is none. */
 export function findProgram(program: string): string | undefined {
@@ -38,12 +34,6 @@ export function unpassableArgument([program = '', ...args]: readonly string[]): 
         return /[\r\n]/.test(character) || (isExposed && /[&|<>^]/.test(character))
       }),
   )
-}
-
-/** Starts a command without a shell, except that Windows runs batch files with cmd.exe. `detached` creates a group. */
-export function spawnCommand([program = '', ...args]: readonly string[], options: SpawnOptions): ChildProcess {
-  // A detached batch file would open a console window.
-  return isWindows ? crossSpawn(program, args, { ...options, detached: false }) : spawn(program, args, options)
 }
 
 /**
@@ -80,49 +70,27 @@ export async function hasLiveProcesses({ pid }: ChildProcess): Promise<boolean> 
 
 /** The Unix cleanup is a shell script, because a shell starts quickly and needs little memory. */
 const unixCleanup = `
-command=
-while read -r line; do command=$line; done
+read -r line
 rm -f "$0"/*.properties
-[ -z "$command" ] || kill -s TERM -- $command
 "$@"
-[ -z "$command" ] || kill -s KILL -- $command
 rm -rf "$0"
 `
 
-/**
- * Windows kills the command together with its parent, so `taskkill /T` can no longer find the descendants. They still
- * name the command as their parent. The creation time excludes the children of an earlier process with the same pid.
- */
-const windowsCleanup = String.raw`
-const { spawnSync } = require('child_process'), fs = require('fs'), { join } = require('path')
-const [powershell, dir, program, ...args] = process.argv.slice(1)
-const run = (file, words) => spawnSync(file, words, { stdio: 'ignore', windowsHide: true })
-let input = '', watched = new Map()
-process.stdin.on('error', () => {}).on('data', (chunk) => {
-  const lines = (input + chunk).split('\n')
-  input = lines.pop()
-  for (const line of lines)
-    watched = new Map((line.match(/\d+/g) ?? []).map((pid) => [pid, watched.get(pid) ?? Date.now()]))
-}).on('close', () => {
+const windowsCleanup = `
+const fs = require('fs'), { join } = require('path'), [dir, program, ...args] = process.argv.slice(1)
+process.stdin.on('error', () => {}).resume().on('close', () => {
   for (const name of fs.readdirSync(dir)) if (name.endsWith('.properties')) fs.rmSync(join(dir, name), { force: true })
-  for (const [pid, since] of watched)
-    run(powershell, ['-NoProfile', '-NonInteractive', '-Command',
-      "Get-CimInstance Win32_Process -Filter 'ParentProcessId=" + pid + "'" +
-      " | Where-Object { $_.CreationDate.ToUniversalTime() -ge [DateTime]::FromFileTimeUtc(" +
-      (BigInt(since - 2000) + 11644473600000n) * 10000n + ") }" +
-      " | ForEach-Object { taskkill.exe /F /T /PID $_.ProcessId }"])
-  run(program, args)
+  require('child_process').spawnSync(program, args, { stdio: 'ignore', windowsHide: true })
   fs.rmSync(dir, { recursive: true, force: true, maxRetries: 10 })
 })
 `
 
 /**
  * Starts a process that outlives this one, and cleans up when its standard input closes. It deletes the config files in
- * `dir`, terminates the processes of the last input line (negative for groups), runs `command`, and deletes `dir`.
+ * `dir`, runs `command`, and deletes `dir`.
  */
 export function spawnCleanup(dir: string, command: readonly string[]): ChildProcess {
   const options: SpawnOptions = { detached: true, stdio: ['pipe', 'ignore', 'ignore'], cwd: dirname(dir) }
   if (!isWindows) return spawn('/bin/sh', ['-c', unixCleanup, dir, ...command], options)
-  const powershell = windowsProgram(String.raw`WindowsPowerShell\v1.0\powershell.exe`)
-  return spawn(process.execPath, ['-e', windowsCleanup, '--', powershell, dir, ...command], options)
+  return spawn(process.execPath, ['-e', windowsCleanup, '--', dir, ...command], options)
 }

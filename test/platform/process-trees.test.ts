@@ -2,27 +2,19 @@
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import t from 'tap'
-import {
-  findProgram,
-  signalTree,
-  spawnCleanup,
-  spawnCommand,
-  unpassableArgument,
-} from '../../lib/platform/process-trees.ts'
-import { isRunning } from '../support/children.ts'
+import { findProgram, spawnCleanup, unpassableArgument } from '../../lib/platform/process-trees.ts'
+import { startCommand } from '../../lib/platform/user-command.ts'
+import { isRunning, startChild } from '../support/children.ts'
 import { removeFolder, temporaryFolder } from '../support/node-process.ts'
 import { until } from '../support/waiting.ts'
 
-/** Starts a command whose child would outlive it. On Windows, only a detached child of Node.js does that. */
-async function startTree(folder: string) {
-  const script = `
-    const options = { stdio: 'ignore', detached: process.platform === 'win32' }
-    const words = ['-e', 'setTimeout(() => {}, 120_000)', process.argv[1]]
-    console.log(String(require('child_process').spawn(process.execPath, words, options).pid))`
-  const command = spawnCommand([process.execPath, '-e', script, folder], { stdio: 'pipe', detached: true })
-  const [output] = await once(command.stdout ?? command, 'data')
-  return { command, childPid: Number(output) }
-}
+const script = `
+  const options = { stdio: 'ignore', detached: process.platform === 'win32' }
+  const words = ['-e', 'setTimeout(() => {}, 120_000)', process.argv[1]]
+  console.log(String(require('child_process').spawn(process.execPath, words, options).pid))`
+
+/** Returns a command whose child would outlive it. On Windows, only a detached child of Node.js does that. */
+const treeIn = (folder: string): string[] => [process.execPath, '-e', script, folder]
 
 t.test('a program is found without its extension', async (t) => {
   t.ok(findProgram('npm'))
@@ -40,22 +32,28 @@ t.test('only a batch file on Windows rejects arguments that cmd.exe would change
 t.test('killing a command also kills its child process', async (t) => {
   const folder = await temporaryFolder()
   t.teardown(() => removeFolder(folder))
-  const { command, childPid } = await startTree(folder)
+  const command = await startCommand(treeIn(folder), { stdio: 'pipe' })
+  const childPid = Number((await once(command.child.stdout, 'data'))[0])
   t.ok(isRunning(childPid))
-  signalTree(command, 'SIGKILL')
+  command.signal('SIGKILL')
   await until('the child has exited', () => !isRunning(childPid))
 })
 
-t.test('the cleanup kills the child of a command that has already died, and deletes the folder', async (t) => {
+t.test('a command and its child end when their owner is killed', async (t) => {
+  const folder = await temporaryFolder()
+  t.teardown(() => removeFolder(folder))
+  const owner = await startChild(process.execPath, ['dist-test/platform/command-owner.fixture.js', ...treeIn(folder)])
+  await until('both pids are printed', () => owner.stdout() !== '' && owner.stderr() !== '')
+  const pids = [owner.stderr(), owner.stdout()].map(Number)
+  t.strictSame(pids.map(isRunning), [true, true])
+  owner.process.kill('SIGKILL')
+  await until('both have exited', () => !pids.some(isRunning))
+})
+
+t.test('the cleanup deletes the folder when its input closes', async (t) => {
   const folder = await temporaryFolder()
   const cleanup = spawnCleanup(folder, [process.execPath, '-e', ''])
-  const { command, childPid } = await startTree(folder)
-  cleanup.stdin?.write(`-${command.pid}\n`)
-  command.kill('SIGKILL')
-  await once(command, 'exit')
-  t.ok(isRunning(childPid))
   cleanup.stdin?.end()
   await once(cleanup, 'exit')
   t.notOk(existsSync(folder))
-  await until('the child has exited', () => !isRunning(childPid))
 })

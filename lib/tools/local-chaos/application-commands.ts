@@ -1,8 +1,9 @@
 /** Runs the user's shell commands, and sends the requests of `--send`. */
 import { sendHttp } from '../../client/http/send.ts'
 import type { HttpError } from '../../client/http/types.ts'
-import { exec } from 'node:child_process'
+import { exec, type ExecException } from 'node:child_process'
 import { messageOf } from '../../common/errors.ts'
+import { guarded } from '../../platform/user-command.ts'
 import type { SendRequest } from '../chaos/application/request-feeder.ts'
 import type { StateCommand } from '../chaos/application/state-watch.ts'
 import { parseDocument } from '../chaos/core/application/json-fields.ts'
@@ -36,14 +37,15 @@ export function runShellCommand(
   input = '',
 ): Promise<readonly string[]> {
   return new Promise((resolve, reject) => {
-    const child = exec(command, { env, maxBuffer: 1 << 30, timeout: timeoutsMs[option] }, (error, stdout, stderr) => {
+    const onExit = (error: ExecException | null, stdout: string, stderr: string): void => {
       if (error === null) return resolve(option === '--check' ? [] : linesOf(stdout))
       if (option === '--check' && error.killed !== true && (error.code ?? notRun) < notRun)
         return resolve(linesOf(`${stdout}\n${stderr}`.trim() || `The command exited with code ${error.code}.`))
       const outcome = error.killed === true ? `did not finish within ${timeoutsMs[option] / 1000} s` : 'failed'
       const advice = stderr.trim() || error.message
       reject(new Failure(exit.failed, `the ${option} command ${outcome}: ${command}`, { advice, cause: error }))
-    })
+    }
+    const child = guarded(() => exec(command, { env, maxBuffer: 1 << 30, timeout: timeoutsMs[option] }, onExit))
     // A command does not have to read its input.
     child.stdin?.on('error', () => undefined).end(input)
   })

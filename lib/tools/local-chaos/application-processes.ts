@@ -1,23 +1,17 @@
 /** Runs the user's application as one or more processes, each in a separate process group. */
-import type { ChildProcess } from 'node:child_process'
 import { closeSync, openSync, writeSync } from 'node:fs'
-import { setTimeout as delay } from 'node:timers/promises'
 import type { ApplicationProcesses } from '../chaos/deps.ts'
-import { hasLiveProcesses, signalTree, spawnCommand } from '../../platform/process-trees.ts'
+import { startCommand, type UserCommand } from '../../platform/user-command.ts'
 import { signalFor } from '../../platform/signals.ts'
 import { spawnFailure } from '../common/spawn-failure.ts'
-
-/** How long a process and its children may take to exit after SIGTERM. */
-export const graceMs = 5000
 
 /** The size limit of the application's log. Further output is read and discarded. */
 export const maxLogBytes = 10_000_000
 
 interface Running {
-  readonly child: ChildProcess
-  /** Resolves when the started process has exited, and the rest of its group has exited or has been killed. */
-  readonly ended: Promise<void>
-  state: 'running' | 'stopping' | 'killed'
+  readonly command: UserCommand
+  /** Whether the exit of the process has been requested. */
+  isEnding: boolean
 }
 
 /** The processes that run the application's command. */
@@ -25,7 +19,6 @@ export class CommandProcesses implements ApplicationProcesses {
   readonly count: number
   readonly #command: readonly string[]
   readonly #env: NodeJS.ProcessEnv
-  readonly #watch: (groups: readonly number[]) => void
   readonly #log: number
   readonly #running = new Map<number, Running>()
   #onEnd: (instance: number, code: number | undefined) => void = () => undefined
@@ -36,19 +29,11 @@ export class CommandProcesses implements ApplicationProcesses {
   /** The number of processes that had to be killed after SIGTERM. */
   hung = 0
 
-  /** `watch` is called with the ids of the live process groups, as negative numbers. */
-  constructor(
-    count: number,
-    command: readonly string[],
-    env: NodeJS.ProcessEnv,
-    logPath: string,
-    watch: (groups: readonly number[]) => void,
-  ) {
+  constructor(count: number, command: readonly string[], env: NodeJS.ProcessEnv, logPath: string) {
     this.count = count
     this.#command = command
     this.#env = env
     this.#log = openSync(logPath, 'a')
-    this.#watch = watch
   }
 
   onEnd(callback: (instance: number, code: number | undefined) => void): void {
@@ -59,52 +44,31 @@ export class CommandProcesses implements ApplicationProcesses {
   async start(instance: number): Promise<void> {
     if (this.#running.has(instance)) return
     const env = { ...this.#env, SAMSA_PROCESS: String(instance) }
-    const child = spawnCommand(this.#command, { stdio: ['ignore', 'pipe', 'pipe'], env, detached: true })
-    for (const stream of [child.stdout, child.stderr]) stream?.on('data', (chunk: Buffer) => this.#appendOutput(chunk))
-    await new Promise<void>((resolve, reject) => {
-      child.once('spawn', resolve)
-      child.once('error', (error) => reject(spawnFailure(this.#command[0] ?? '', error)))
-    })
-    const exited = new Promise<number | null>((resolve) => child.once('exit', resolve))
-    const running: Running = {
-      child,
-      state: 'running',
-      ended: exited.then(async (code) => {
-        // Wait for the whole group. A start script exits on SIGTERM immediately, while the application that it started
-        // is still shutting down.
-        while (running.state === 'stopping' && (await hasLiveProcesses(child))) await delay(25)
-        signalTree(child, 'SIGKILL')
-        this.#running.delete(instance)
-        this.#reportGroups()
-        if (running.state === 'running') this.#onEnd(instance, code ?? undefined)
-      }),
-    }
+    const command = await startCommand(this.#command, { stdio: ['ignore', 'pipe', 'pipe'], env }).catch(
+      (error: Error) => {
+        throw spawnFailure(this.#command[0] ?? '', error)
+      },
+    )
+    const { stdout, stderr } = command.child
+    for (const stream of [stdout, stderr]) stream?.on('data', (chunk: Buffer) => this.#appendOutput(chunk))
+    const running = { command, isEnding: false }
     this.#running.set(instance, running)
-    this.#reportGroups()
+    void command.exited.then(({ code }) => {
+      if (running.isEnding) return
+      command.signal('SIGKILL')
+      this.#running.delete(instance)
+      this.#onEnd(instance, code ?? undefined)
+    })
   }
 
-  async kill(instance: number): Promise<void> {
-    const running = this.#running.get(instance)
-    if (running === undefined) return
-    running.state = 'killed'
-    signalTree(running.child, 'SIGKILL')
-    await running.ended
+  kill(instance: number): Promise<void> {
+    return this.#end(instance, async (command) => command.signal('SIGKILL'))
   }
 
-  async stop(instance: number): Promise<void> {
-    const running = this.#running.get(instance)
-    if (running === undefined) return
-    running.state = 'stopping'
-    signalTree(running.child, 'SIGTERM')
-    const timer = new AbortController()
-    const hasExited = await Promise.race([
-      running.ended.then(() => true),
-      delay(graceMs, false, { signal: timer.signal }).catch(() => true),
-    ])
-    timer.abort()
-    if (hasExited) return
-    this.hung++
-    await this.kill(instance)
+  stop(instance: number): Promise<void> {
+    return this.#end(instance, async (command) => {
+      if (!(await command.stop())) this.hung++
+    })
   }
 
   pause(instance: number): Promise<void> {
@@ -124,12 +88,17 @@ export class CommandProcesses implements ApplicationProcesses {
 
   #signal(instance: number, action: 'pause' | 'resume'): Promise<void> {
     const [running, signal] = [this.#running.get(instance), signalFor(action)]
-    if (running !== undefined && signal !== undefined) signalTree(running.child, signal)
+    if (running !== undefined && signal !== undefined) running.command.signal(signal)
     return Promise.resolve()
   }
 
-  #reportGroups(): void {
-    this.#watch([...this.#running.values()].map(({ child }) => -(child.pid ?? 0)))
+  async #end(instance: number, end: (command: UserCommand) => Promise<void>): Promise<void> {
+    const running = this.#running.get(instance)
+    if (running === undefined) return
+    running.isEnding = true
+    await end(running.command)
+    await running.command.exited
+    if (this.#running.get(instance) === running) this.#running.delete(instance)
   }
 
   #appendOutput(chunk: Buffer): void {

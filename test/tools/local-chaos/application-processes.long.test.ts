@@ -15,7 +15,7 @@ async function stopThroughScript(name: string, onSigterm: string) {
   await writeFile(file, `process.on('SIGTERM', () => { ${onSigterm} }); setInterval(() => {}, 1000); console.log('up')`)
   await writeFile(output, '')
   const command = ['sh', '-c', `"${process.execPath}" "${file}" >"${output}" 2>&1; echo finished`]
-  const processes = new CommandProcesses(1, command, process.env, join(folder, `${name}.log`), () => undefined)
+  const processes = new CommandProcesses(1, command, process.env, join(folder, `${name}.log`))
   await processes.start(1)
   await until('the application has started', async () => (await readFile(output, 'utf8')) === 'up\n')
   await processes.close()

@@ -71,8 +71,10 @@ t.test('runs, inspects and resets a program from the command line', async (t) =>
   running.push(again)
   const counts = await run("samsa consume word-counts -n 12 --format '%k %v\\n'")
   t.equal(counts.stdout.match(/^to 2$/gm)?.length, 2, 'the reset program produces the same results again')
-  const processes = (await runChild('ps', ['-A', '-o', 'ppid=,pid='])).stdout.trim().split('\n')
-  const pids = processes.map((line) => line.trim().split(/\s+/).map(Number))
+  const processes = (await runChild('ps', ['-A', '-o', 'ppid=,pid=,args='])).stdout.trim().split('\n')
+  const pids = processes
+    .filter((line) => line.includes(' stream run '))
+    .map((line) => line.trim().split(/\s+/).map(Number))
   const child = pids.find(([parent]) => parent === again.pid)?.[1]
   if (child === undefined) throw new Error('the supervisor has no child processes')
   process.kill(child, 'SIGKILL')

@@ -13,7 +13,8 @@ import { type Learned, repeatCommand } from './application-repeat.ts'
 import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import { bytes } from '../../../common/quantities.ts'
 import { print, say, styled } from '../shared/output.ts'
-import { type CommandProcesses, graceMs, maxLogBytes } from '../../local-chaos/application-processes.ts'
+import { type CommandProcesses, maxLogBytes } from '../../local-chaos/application-processes.ts'
+import { graceMs } from '../../../platform/user-command.ts'
 import { writeDurably } from '../../../platform/durable-files.ts'
 
 /** The parameters that the runs without and with faults share. */

@@ -39,7 +39,6 @@ export interface UsedCluster {
   readonly env: NodeJS.ProcessEnv
   readonly applicationEnv: NodeJS.ProcessEnv
   readonly proxies: ReadonlyMap<string, Dependency>
-  readonly watch: (groups: readonly number[]) => void
 }
 
 /** Calls `use` with a temporary cluster, unless `--dir` specifies a cluster. */
@@ -47,27 +46,25 @@ export async function withCluster<T>(
   { flags, dependencies }: Plan,
   use: (cluster: UsedCluster) => Promise<T>,
 ): Promise<T> {
-  const useState = async (state: ClusterState, watch: UsedCluster['watch']): Promise<T> => {
+  const useState = async (state: ClusterState): Promise<T> => {
     const direct = Object.fromEntries(dependencies.flatMap(({ variables }) => Object.entries(variables)))
     const env = { ...process.env, ...(await clusterVariables(state, flags.env)), ...direct }
     return withProxies(dependencies, (proxies, variables) =>
-      use({ state, env, applicationEnv: { ...env, ...variables }, proxies, watch }),
+      use({ state, env, applicationEnv: { ...env, ...variables }, proxies }),
     )
   }
-  if (flags.dir !== '') return useState(await requireState(flags.dir), () => undefined)
+  if (flags.dir !== '') return useState(await requireState(flags.dir))
   const { nodes, set = [] } = withKafkaTiming(flags)
-  return withTemporaryCluster('app', { nodes, set, timeout: 60 }, (state, watchdog) =>
-    useState(state, (groups) => watchdog.watch(...groups)),
-  )
+  return withTemporaryCluster('app', { nodes, set, timeout: 60 }, useState)
 }
 
 /** Runs the application once. Throws Failure. */
 export async function runOnce(plan: Plan, cluster: UsedCluster, { faults, replay }: RunKind): Promise<Outcome> {
-  const { state, env, applicationEnv, proxies, watch } = cluster
+  const { state, env, applicationEnv, proxies } = cluster
   const { flags, options, seed, stop } = plan
   const { result, send } = flags
   let explanations: readonly string[] = []
-  const processes = new CommandProcesses(flags.processes, plan.command, applicationEnv, plan.logPath, watch)
+  const processes = new CommandProcesses(flags.processes, plan.command, applicationEnv, plan.logPath)
   const history = await HistoryFile.create(newClusterDir(), seed, new Date())
   // Applications may deduplicate across runs, so no id is used twice.
   const serialPath = join(historiesPath(newClusterDir()), 'next-id')

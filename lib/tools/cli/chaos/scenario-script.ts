@@ -1,8 +1,7 @@
 /** The scenario of `samsa chaos run -- COMMAND`: the user's process, and the faults of the local cluster. */
-import { once } from 'node:events'
 import type { Fault } from '../../../common/faults.ts'
 import type { NodeId } from '../../../common/ids.ts'
-import { hasProcessGroups, signalTree, spawnCommand } from '../../../platform/process-trees.ts'
+import { startCommand } from '../../../platform/user-command.ts'
 import { faultsOfNode, type Scenario } from '../../chaos/scenario.ts'
 import { activeFaults } from '../../local-cluster/active-faults.ts'
 import { processesOf } from '../../local-chaos/node-processes.ts'
@@ -12,8 +11,6 @@ import { clusterVariables } from '../exec/cluster-variables.ts'
 /** The destination of the script's output. Standard output is reserved for the verdict. */
 type Output = 2 | 'ignore'
 
-/** The time in which an interrupted script can undo the faults that only it knows. */
-const graceMs = 5000
 const observationTimeoutMs = 500
 
 export function scenarioScript(
@@ -55,20 +52,16 @@ async function runScript(
   signal: AbortSignal,
 ): Promise<void> {
   if (signal.aborted) return
-  const child = spawnCommand(command, { stdio: ['ignore', output, output], env, detached: hasProcessGroups })
-  const kill = (): void => signalTree(child, 'SIGKILL')
-  let timer: NodeJS.Timeout | undefined
-  const interrupt = (): void => {
-    signalTree(child, 'SIGTERM')
-    timer = setTimeout(kill, graceMs)
-  }
+  const script = await startCommand(command, { stdio: ['ignore', output, output], env })
+  const kill = (): void => script.signal('SIGKILL')
+  // The grace period lets an interrupted script undo the faults that only it knows.
+  const interrupt = (): void => void script.stop()
   signal.addEventListener('abort', interrupt)
   process.on('exit', kill)
   try {
-    await once(child, 'exit')
-    if (child.exitCode !== 0) throw new Error(`"${command[0]}" exited with ${child.exitCode ?? child.signalCode}`)
+    const ending = await script.exited
+    if (ending.code !== 0) throw new Error(`"${command[0]}" exited with ${ending.code ?? ending.signal}`)
   } finally {
-    clearTimeout(timer)
     signal.removeEventListener('abort', interrupt)
     process.off('exit', kill)
     // A background job of the script must not inject faults during the recovery.

@@ -1,13 +1,7 @@
 /** Runs the command of `samsa exec` as if it were started directly, with the same streams, terminal and signals. */
-import { isatty } from 'node:tty'
 import { usageFailure } from '../../common/failure.ts'
-import {
-  findProgram,
-  hasProcessGroups,
-  signalTree,
-  spawnCommand,
-  unpassableArgument,
-} from '../../../platform/process-trees.ts'
+import { findProgram, unpassableArgument } from '../../../platform/process-trees.ts'
+import { startCommand, type UserCommand } from '../../../platform/user-command.ts'
 import { terminalSignals, userSignals } from '../../../platform/signals.ts'
 import { spawnFailure } from '../../common/spawn-failure.ts'
 
@@ -24,29 +18,24 @@ const otherSignals: readonly NodeJS.Signals[] = ['SIGTERM', ...userSignals]
 /**
  * Runs a command until it exits. On a terminal, the command stays in this process group, so that it receives the
  * terminal's signals. Otherwise it gets its own group and every signal is forwarded, because a signal sent to the whole
- * group (as `timeout` does) would arrive twice. `onStart` receives the pid, or the negated process group id.
+ * group (as `timeout` does) would arrive twice.
  */
-export async function runCommand(
-  command: readonly string[],
-  env: NodeJS.ProcessEnv,
-  onStart: (target: number) => void,
-): Promise<CommandEnding> {
-  const hasOwnGroup = hasProcessGroups && ![0, 1, 2].some((fd) => isatty(fd))
+export async function runCommand(command: readonly string[], env: NodeJS.ProcessEnv): Promise<CommandEnding> {
   let interrupted = false
+  let running: UserCommand | undefined
   const forward = (signal: NodeJS.Signals): void => {
     interrupted ||= !userSignals.includes(signal)
-    if (hasOwnGroup) signalTree(child, signal)
-    else if (otherSignals.includes(signal)) child.kill(signal)
+    if (running?.sharesTerminal === false || otherSignals.includes(signal)) running?.signal(signal)
   }
-  // Install the handlers first, so that an early signal cannot terminate this process and orphan the command.
+  // Install the handlers first, so that an early signal cannot terminate this process instead of the command.
   for (const signal of [...terminalSignals, ...otherSignals]) process.on(signal, forward)
-  const child = spawnCommand(command, { stdio: 'inherit', env, detached: hasOwnGroup })
   try {
-    return await new Promise((resolve, reject) => {
-      child.once('spawn', () => onStart(hasOwnGroup ? -(child.pid ?? 0) : (child.pid ?? 0)))
-      child.once('error', (error) => reject(spawnFailure(command[0] ?? '', error)))
-      child.once('exit', (code, signal) => resolve({ code, signal, interrupted }))
+    running = await startCommand(command, { stdio: 'inherit', env, keepsTerminal: true }).catch((error: Error) => {
+      throw spawnFailure(command[0] ?? '', error)
     })
+    const ending = await running.exited
+    await running.stop()
+    return { ...ending, interrupted }
   } finally {
     for (const signal of [...terminalSignals, ...otherSignals]) process.off(signal, forward)
   }

@@ -36,8 +36,7 @@ export async function exec(command: readonly string[], flags: ExecFlags): Promis
     if (outcome !== exit.ok) return outcome
     const faults = flags.faults === undefined ? undefined : await startFaults(state, flags)
     const variables = { ...process.env, ...(await clusterVariables(state, flags.env)) }
-    ending = await runCommand(command, variables, (target) => watchdog.watch(target))
-    watchdog.watch()
+    ending = await runCommand(command, variables)
     await faults?.report()
     keepsLogs = ending.code !== 0 && !ending.interrupted
     if (keepsLogs && faults === undefined && flags.kafkaTiming !== true) {

@@ -67,12 +67,12 @@ export async function startTemporaryCluster(dir: string, flags: TemporaryCluster
 export async function withTemporaryCluster<T>(
   name: string,
   flags: TemporaryClusterFlags,
-  use: (state: ClusterState, watchdog: Watchdog) => Promise<T>,
+  use: (state: ClusterState) => Promise<T>,
 ): Promise<T> {
   const dir = await mkdtemp(join(tmpdir(), `samsa-${name}-`))
   const watchdog = new Watchdog(dir)
   try {
-    return await use(await startTemporaryCluster(dir, flags), watchdog)
+    return await use(await startTemporaryCluster(dir, flags))
   } finally {
     await killNodes(dir)
     await rm(dir, removal)

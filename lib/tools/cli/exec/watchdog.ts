@@ -1,8 +1,8 @@
-/** Cleans up the cluster and the command if `samsa exec` is killed. */
+/** Removes a temporary cluster if the command that owns it, such as `samsa exec`, is killed. */
 import { spawnCleanup } from '../../../platform/process-trees.ts'
 
 /**
- * A process that outlives this one in order to stop the command and the nodes, and to delete their directory. "samsa
+ * A process that outlives this one in order to stop the nodes, and to delete their directory. "samsa
  * down" also stops nodes that are paused or that the command started. A node whose pid has not been recorded yet exits
  * because its config file is gone.
  */
@@ -14,12 +14,6 @@ export class Watchdog {
     this.#cleanup = spawnCleanup(dir, [process.execPath, process.argv[1] ?? '', ...down])
     // Errors are ignored, because the watchdog matters only if "samsa exec" is killed.
     this.#cleanup.on('error', () => undefined)
-    this.#cleanup.stdin?.on('error', () => undefined)
-  }
-
-  /** Sets the pids (or negated process group ids) to terminate. Call it without arguments once they have exited. */
-  watch(...targets: readonly number[]): void {
-    this.#cleanup.stdin?.write(`${targets.join(' ')}\n`)
   }
 
   /** Stops the watchdog after a normal cleanup. */

@@ -1,10 +1,11 @@
 /** Runs a stream application in several processes, for `--processes`. */
-import { type ChildProcess, spawn } from 'node:child_process'
+import type { ChildProcess } from 'node:child_process'
 import { allocatorSettings } from '../../../node/start/process/garbage-collection.ts'
 import { exit } from '../../common/failure.ts'
 import { onInterrupt } from '../shared/interruption.ts'
 import { say } from '../shared/output.ts'
 import { signalFor } from '../../../platform/signals.ts'
+import { startCommand } from '../../../platform/user-command.ts'
 
 const restartMs = 500
 
@@ -30,16 +31,19 @@ export async function runProcesses(count: number): Promise<number> {
   const interrupted = onInterrupt(stop, ['SIGINT', 'SIGTERM'])
   const runOne = async (): Promise<number> => {
     while (!isStopped) {
-      const child = spawn(process.execPath, [...process.execArgv, ...words], {
+      const command = await startCommand([process.execPath, ...process.execArgv, ...words], {
         stdio: ['ignore', 1, 2, 'ipc'],
         env: { ...allocatorSettings, ...process.env },
+        keepsTerminal: true,
+      }).catch((error: unknown) => {
+        stop()
+        throw error
       })
+      const { child } = command
       running.add(child)
-      const [code, signal] = await new Promise<[number | null, NodeJS.Signals | null]>((resolve) => {
-        child.once('error', () => resolve([exit.failed, null]))
-        child.once('exit', (...ending) => resolve(ending))
-      })
+      const { code, signal } = await command.exited
       running.delete(child)
+      await command.stop()
       if (signal === null) {
         if (code !== exit.ok) stop()
         return code ?? exit.failed
