@@ -61,7 +61,7 @@ export type FaultRow = Mechanism & {
   readonly places: readonly FaultPlace[]
   readonly summary: string
   /** The subcommand of `samsa chaos` that ends the fault. */
-  readonly repair: 'start' | 'resume' | 'heal'
+  readonly repair: Repair
   /** The heading in the help, the arguments of each example, and a closing note. */
   readonly help?: { readonly section: string; readonly examples: readonly string[]; readonly note?: string }
   /** The help of each option. */
@@ -334,6 +334,8 @@ export const faultTable: Readonly<Record<FaultKind, FaultRow>> = rows
 
 /** The subcommands of `samsa chaos` that end faults. */
 export const repairs = ['start', 'resume', 'heal'] as const
+
+export type Repair = (typeof repairs)[number]
 
 /** Returns whether a word is the name of a fault. */
 export function isFaultKind(word: string): word is FaultKind {

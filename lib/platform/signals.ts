@@ -21,6 +21,14 @@ export const terminalSignals: readonly NodeJS.Signals[] = ['SIGINT', isWindows ?
 /** The signals whose meaning each program defines for itself. */
 export const userSignals: readonly NodeJS.Signals[] = isWindows ? [] : ['SIGUSR1', 'SIGUSR2']
 
+/** Calls `listener` for every termination signal, until the returned function is called. */
+export function onTermination(listener: () => void): () => void {
+  for (const name of terminationSignals) process.on(name, listener)
+  return () => {
+    for (const name of terminationSignals) process.off(name, listener)
+  }
+}
+
 /** Calls `listener` for every termination signal, except for a closed terminal under `nohup`. */
 export function onServiceTermination(listener: (name: NodeJS.Signals) => void): void {
   process.on('SIGINT', listener)

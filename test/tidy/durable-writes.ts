@@ -17,7 +17,7 @@ const exceptions: Readonly<Record<string, readonly string[]>> = {
     'lib/tools/cli/chaos/run-news.ts',
     'lib/tools/cli/exec/fixture.ts',
     'lib/tools/local-chaos/run-lock.ts',
-    'lib/tools/local-chaos/fault-roles.ts',
+    'lib/tools/local-chaos/local-nodes.ts',
     'lib/tools/local-cluster/port-reservations.ts',
   ],
   'copies that the caller flushes after it has resumed the nodes': [

@@ -196,7 +196,10 @@ export class ActiveController {
     if (!(await this.#committed(outcome.endOffset, epoch, until))) return records.length > 0 ? unknown : notActive
     this.#logBrokers(records)
     if (request.kind === 'replaceSlowLeader' && records.length > 0)
-      this.#deps.logger.info({ brokerId: request.brokerId }, 'moved leaderships away from a slow broker')
+      this.#deps.logger.info(
+        { brokerId: request.brokerId, reason: 'slowLeader' },
+        'moved leaderships away from a slow broker',
+      )
     if (request.kind === 'balanceLeaders' && records.length === maxElections && this.#state !== undefined)
       this.#scheduleBalancing(balancingPauseMs)
     return outcome

@@ -6,26 +6,18 @@ import { injectFaults, type FaultCommand } from '../../client/admin/faults.ts'
 import { ResponseError } from '../../client/errors.ts'
 import { exit, Failure, protocolError } from '../common/failure.ts'
 import { dirFlag } from '../local-cluster/cluster-files.ts'
-import { type ClusterState, type NodeState, requireNode, requireState } from '../local-cluster/cluster-state.ts'
+import { type ClusterState, type NodeState, requireNode } from '../local-cluster/cluster-state.ts'
 import { findProcess } from '../local-cluster/processes.ts'
 import { runningBrokers } from '../local-cluster/node-targets.ts'
 import { queryNodes } from '../local-cluster/node-client.ts'
 import { nodeNames } from '../../common/enumeration.ts'
-import {
-  actOnNodes,
-  changed,
-  type NodeOutcome,
-  notRunningFailure,
-  pausedFailure,
-  type ProcessAction,
-  unchanged,
-} from './node-actions.ts'
+import { changed, type NodeOutcome, notRunningFailure, pausedFailure, unchanged } from './node-actions.ts'
 import { describeFault, linkOutcome, ownOutcome } from '../../common/fault-text.ts'
 import type { Injection } from '../../common/fault-table.ts'
 import type { Fault, FaultDirection, LinkFault, OwnFault } from '../../common/faults.ts'
 
 /** The outcome for one node, with its faults. */
-export interface FaultOutcome extends NodeOutcome {
+interface FaultOutcome extends NodeOutcome {
   /** The node's active faults, or null if no request was sent to it. */
   readonly faults: readonly Fault[] | null
 }
@@ -230,32 +222,4 @@ export function faultFailure(error: ResponseError, dir: string): Failure {
   const notes = { advice, detail: protocolError(error), cause: error }
   const isDenied = error.error === 'CLUSTER_AUTHORIZATION_FAILED'
   return new Failure(isDenied ? exit.denied : exit.failed, error.message, notes)
-}
-
-/**
- * Returns the actions of a chaos run on the cluster in `dir`. Each action reads the cluster state again, and throws
- * Failure.
- */
-export function chaosActions(dir: string, timeoutMs: number, warn: (message: string) => void) {
-  const on = async <T>(id: number, act: (state: ClusterState, node: NodeState) => Promise<T>): Promise<void> => {
-    const state = await requireState(dir)
-    await act(state, requireNode(state, id))
-  }
-  const processAction =
-    (action: ProcessAction) =>
-    (id: number): Promise<void> =>
-      on(id, (state, node) => actOnNodes(action, state, [node], { timeout: timeoutMs / 1000, warn }))
-  return {
-    kill: processAction('kill'),
-    pause: processAction('pause'),
-    resume: processAction('resume'),
-    start: processAction('start'),
-    stop: processAction('stop'),
-    inject: async (injection: Injection): Promise<void> =>
-      void (await inject(await requireState(dir), injection, timeoutMs)),
-    async heal(): Promise<void> {
-      const state = await requireState(dir)
-      await healNodes(state, state.nodes, timeoutMs)
-    },
-  }
 }

@@ -12,7 +12,7 @@ import { waitForMajority, waitUntilReady } from '../local-cluster/readiness.ts'
 export type ProcessAction = 'kill' | 'pause' | 'resume' | 'stop' | 'start'
 
 /** Options of an action. All times are in seconds. */
-interface ActionOptions {
+export interface ActionOptions {
   /** The time that started nodes have to become ready. */
   readonly timeout: number
   /** Defaults to `timeout`. */

@@ -3,7 +3,7 @@ import { constants } from 'node:fs'
 import { cp, readdir, stat } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { removePath, retryWhileInUse } from '../../platform/files.ts'
-import { terminationSignals } from '../../platform/signals.ts'
+import { onTermination } from '../../platform/signals.ts'
 import { control, type ProcessInfo, setPaused } from './processes.ts'
 
 /**
@@ -26,8 +26,7 @@ export async function whilePaused(
   const running = nodes.filter(({ paused }) => !paused)
   const resumeAtExit = (): void => void Promise.allSettled(running.map((node) => control(node, 'resume')))
   // Ignore signals, because exiting now would leave the nodes paused.
-  const ignore = (): void => undefined
-  for (const name of terminationSignals) process.on(name, ignore)
+  const stopIgnoring = onTermination(() => undefined)
   process.once('exit', resumeAtExit)
   const pauses = running.map((node) => setPaused(dir, node, true))
   try {
@@ -37,7 +36,7 @@ export async function whilePaused(
     await Promise.allSettled(pauses)
     await Promise.allSettled(running.map((node) => setPaused(dir, node, false)))
     process.off('exit', resumeAtExit)
-    for (const name of terminationSignals) process.off(name, ignore)
+    stopIgnoring()
   }
 }
 

@@ -2,9 +2,11 @@
  * Entry point of `samsa/testing`: Kafka clusters for test suites, with real nodes that run in the test process. The
  * package's type declarations are generated from this file alone, so it must not export types from other files.
  */
+import { keepProcessAlive } from '../../common/system-deps.ts'
 import { Failure, usageFailure } from '../common/failure.ts'
 import { kafkaTimingConfigs } from '../local-cluster/kafka-timing.ts'
 import { SavedNodes, TestNodes } from './nodes.ts'
+import { warnOfUnknownOptions } from './unknown-options.ts'
 
 /** Settings of a topic, as in a topics file. Omitted settings use the cluster's defaults. */
 export interface TopicOptions {
@@ -60,7 +62,7 @@ export type Deed =
   | 'skew'
   | 'heal'
 
-/** The parameters of a fault, which correspond to the flags of `samsa chaos`. */
+/** The parameters of a fault, which correspond to the flags of `samsa chaos`. A fault warns if it lacks an option. */
 export interface DeedOptions {
   /** Delay of each message or write, such as `200ms`. */
   readonly delay?: string
@@ -317,7 +319,7 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
     await finish()
     const triggers = new Set<Trigger>()
     const cancelTriggers = () => Promise.all([...triggers].map((trigger) => trigger.cancel()))
-    const stop = (): Promise<void> => cancelTriggers().then(() => nodes.close())
+    const stop = (): Promise<void> => explained(() => cancelTriggers().then(() => nodes.close()))
     return {
       bootstrap: nodes.addresses.join(),
       brokers: [...nodes.addresses],
@@ -336,18 +338,23 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
         explained(async () => (await import('./chaos.ts')).act(nodes, action, target, actionOptions)),
       clientFault: (fault, faultOptions = {}) =>
         explained(async () => (await import('./chaos.ts')).faultClients(nodes, fault, faultOptions)),
-      fail: ({ api, topic, error, times = 1 }) => {
+      fail: ({ api, topic, error, times = 1, ...others }) => {
+        warnOfUnknownOptions('fail()', others, ['api', 'topic', 'error', 'times'])
         try {
           nodes.errors.add(api, topic, error, times)
         } catch (failure) {
           throw withAdvice(failure)
         }
       },
-      advance: (time, { silent } = {}) => explained(async () => nodes.advance(await parseDuration(time), silent)),
+      advance: (time, advanceOptions = {}) =>
+        explained(async () => {
+          warnOfUnknownOptions('advance()', advanceOptions, ['silent'])
+          await nodes.advance(await parseDuration(time), advanceOptions.silent)
+        }),
       verify: (verifyOptions, start) =>
         explained(async () => (await import('./verify.ts')).verify(nodes, verifyOptions, start)),
       check: (scenario, load = {}) => explained(async () => (await import('./check.ts')).check(nodes, scenario, load)),
-      save: () => nodes.save(),
+      save: () => explained(() => nodes.save()),
       stop,
       [Symbol.asyncDispose]: stop,
     }
@@ -373,11 +380,15 @@ async function parseDuration(time: string): Promise<number> {
   }
 }
 
+/** Runs a call of the public API. The process stays alive meanwhile, even if no node is running. */
 async function explained<T>(work: () => Promise<T>): Promise<T> {
+  const allowExit = keepProcessAlive()
   try {
     return await work()
   } catch (error) {
     throw withAdvice(error)
+  } finally {
+    allowExit()
   }
 }
 

@@ -79,7 +79,8 @@ export class TestNodes {
   readonly #paused = new Map<NodeId, Pause>()
   readonly #agingClocks = new Map<NodeId, TestAgingClock>()
   /** The role by which each active fault has selected its node, keyed by the fault's repair and the node id. */
-  readonly faultRoles = new Map<string, string>()
+  readonly faultRoles = new Map<string, string | undefined>()
+  #ended = new AbortController()
   readonly errors = new ForcedErrors((topic) => this.#topicId(topic))
   readonly #sessions = new GroupSessions(() => systemClock.monotonic() + this.#skipped.totalMs)
 
@@ -148,6 +149,20 @@ export class TestNodes {
     return this.#running
   }
 
+  /** A signal that is aborted when the cluster is stopped or reset. */
+  get ended(): AbortSignal {
+    return this.#ended.signal
+  }
+
+  isVoter(id: NodeId): boolean {
+    return this.#plan.nodes.some((node) => node.id === id && node.directoryId !== null)
+  }
+
+  /** Whether a paused node has faults other than its pause. */
+  hasOtherFaults(id: NodeId): boolean {
+    return this.#running.get(id)?.faults?.faults.some((fault) => fault !== hanging) ?? false
+  }
+
   stateOf(id: NodeId): 'running' | 'paused' | 'gone' {
     return this.#paused.has(id) ? 'paused' : this.#running.has(id) ? 'running' : 'gone'
   }
@@ -173,6 +188,7 @@ export class TestNodes {
 
   /** Kills all nodes, and releases their ports. */
   async close(): Promise<void> {
+    this.#ended.abort()
     await this.kill().finally(this.#releasePorts)
   }
 
@@ -187,7 +203,8 @@ export class TestNodes {
       const node = this.#running.get(id)
       if (node === undefined || this.#paused.has(id)) continue
       this.#paused.set(id, new Pause())
-      node.faults?.inject([hanging])
+      // The pause comes first, so that it does not replace an equal isolation, which `hasOtherFaults` must find.
+      node.faults?.inject([hanging, ...node.faults.faults.filter(({ kind }) => kind === 'cut')])
     }
   }
 
@@ -210,6 +227,8 @@ export class TestNodes {
 
   /** Restarts all nodes with the data that they had when the cluster was created. */
   async reset(): Promise<void> {
+    this.#ended.abort()
+    this.#ended = new AbortController()
     await this.kill()
     this.errors.clear()
     this.faultRoles.clear()

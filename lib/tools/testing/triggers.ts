@@ -1,4 +1,5 @@
 /** Implements `at()` of a test cluster, which arms a fault for the next matching requests. */
+import { keepProcessAlive } from '../../common/system-deps.ts'
 import { armTrigger, type TriggerOptions } from '../chaos/trigger.ts'
 import { usageFailure } from '../common/failure.ts'
 import { localClientDeps } from '../local-cluster/node-client.ts'
@@ -27,7 +28,10 @@ export async function addTrigger(
   const kill = worker && (() => endWorker(worker, 'kill'))
   const started = await armTrigger(nodes.brokers, localClientDeps('memory'), point, { ...options, kill })
   const trigger: Trigger = {
-    done: started.done.then(({ length }) => length).finally(() => armed.delete(trigger)),
+    done: started.done
+      .then(({ length }) => length)
+      .finally(keepProcessAlive())
+      .finally(() => armed.delete(trigger)),
     cancel: async () => {
       started.cancel()
       await Promise.allSettled([started.done])

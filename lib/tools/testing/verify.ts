@@ -17,6 +17,7 @@ import { findingLines, totalsText } from '../chaos/core/application/text.ts'
 import type { ApplicationVerdict } from '../chaos/core/application/verdict.ts'
 import {
   defaultKinds,
+  isCrashPoint,
   planCrashPoints,
   rejectPoint,
   type TestedKind,
@@ -25,11 +26,12 @@ import {
 import { profileOf } from '../chaos/core/application/profile.ts'
 import { possibleKinds } from '../chaos/core/schedule.ts'
 import { Failure, exit, usageFailure } from '../common/failure.ts'
-import { systemRandom } from '../../common/system-deps.ts'
+import { systemRandom, warn } from '../../common/system-deps.ts'
 import { canInject } from '../local-cluster/application-signals.ts'
 import { rejectIfUnsupported } from './chaos.ts'
 import { runDeps } from './run-deps.ts'
 import type { TestNodes } from './nodes.ts'
+import { warnOfUnknownOptions } from './unknown-options.ts'
 import { type StartWorker, Workers } from './workers.ts'
 
 /** Duplicates the public type in index.ts, which must not export types from other files. */
@@ -50,11 +52,16 @@ interface VerifyOptions {
   readonly skip?: readonly string[]
 }
 
+const optionNames = 'in out match expect seconds rate seed faults sample keyField lookup reset ordered skip'.split(' ')
+
 /** The first serial number that no run of this process has used. Workers may deduplicate across runs. */
 let unusedSerial: number | undefined
 
 /** Runs the worker first without faults and then with them. Throws Failure with the verdict if a run fails. */
 export async function verify(nodes: TestNodes, options: VerifyOptions, start: StartWorker): Promise<void> {
+  warnOfUnknownOptions('verify()', options, optionNames)
+  for (const point of options.skip ?? [])
+    if (!isCrashPoint(point)) warn(`verify() ignores "${point}" in skip, because it is not a crash point.`)
   const workers = new Workers(start)
   const seed = options.seed ?? systemRandom.below(1_000_000_000)
   const requested = options.faults?.map(kindOf) ?? defaultKinds
@@ -76,6 +83,9 @@ export async function verify(nodes: TestNodes, options: VerifyOptions, start: St
   const kinds = possibleKinds(requested, nodes.ids.length).filter((kind) =>
     workers.areProcesses ? canInject(kind) : kind !== 'app-kill' && kind !== 'app-pause',
   )
+  for (const kind of options.faults ?? [])
+    if (!kinds.some((possible) => possible === kind))
+      warn(`verify() leaves out the fault "${kind}", which this cluster or this kind of worker does not support.`)
   const { normal } = baseline.learned
   const profile = profileOf(baseline.seen)
   // A worker may react to a permanent error by crashing, and an in-process worker would crash the test too.

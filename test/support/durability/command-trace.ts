@@ -13,7 +13,7 @@ const exceptions: Readonly<Record<string, RegExp>> = {
   'the code cache, which has checksums': /\/dist\/compiled\//,
   logs: /\/(node-\d+|chaos\/\d+)\.log(\.\w+)?$|\/samsa-logs-\w+\//,
   'locks and state of running processes':
-    /\/(up\.lock|chaos\/(run\.pid|news\.json|[\w-]+\.role)|\.samsa-ports-\d+\/\d+)$/,
+    /\/(up\.lock|chaos\/(run\.pid|news\.json|first-fault\.time|[\w-]+\.role)|\.samsa-ports-\d+\/\d+)$/,
   'temporary clusters': /\/samsa-(app|exec|fixture)-\w{6}\//,
 }
 

@@ -27,7 +27,7 @@ import {
 import { hostListeners, ownAddresses } from '../../../lib/tools/local-cluster/host-listeners.ts'
 import { dirFlag } from '../../../lib/tools/local-cluster/cluster-files.ts'
 import { findFreePorts, PortSearch } from '../../../lib/tools/local-cluster/port-search.ts'
-import { targetNodes } from '../../../lib/tools/local-cluster/node-targets.ts'
+import { activeController } from '../../../lib/tools/local-cluster/node-targets.ts'
 import { cutOff, fittingTable } from '../../../lib/tools/cli/shared/output.ts'
 import { auditConfig } from '../../../lib/config/audit.ts'
 import { parseProperties } from '../../../lib/config/parse.ts'
@@ -328,14 +328,12 @@ t.test('concurrent changes to the state file are serialized, and none is lost', 
   })
 })
 
-t.test('resolves the node selectors of the command line to the matching nodes', async (t) => {
+t.test('explains why it cannot find a node or the controller', async (t) => {
   const state = cluster('/c', [node(1), node(2), node(3)])
-  const ids = async (...words: string[]) => (await targetNodes(words, state, 1000)).map(({ id }) => id)
-  t.strictSame(await ids('2'), [2])
-  t.strictSame(await ids('3', '1', '3'), [1, 3])
-  t.strictSame(await ids('all'), [1, 2, 3])
-  await assertRejects(t, ids('7'), { exitCode: 5, message: 'there is no node 7 in /c: its nodes are 1, 2, 3.' })
-  await assertRejects(t, ids('nonsense'), { exitCode: 2, message: '"nonsense" is not a node.' })
-  await assertRejects(t, ids('controller'), { exitCode: 3, message: /knows an active controller/ }, 'none is running')
+  await assertRejects(t, activeController(state, 1000), { exitCode: 3, message: /knows an active controller/ })
+  assertThrows(t, () => requireNode(state, 7), {
+    exitCode: 5,
+    message: 'there is no node 7 in /c: its nodes are 1, 2, 3.',
+  })
   assertThrows(t, () => requireNode(state, 0), /there is no node 0/)
 })

@@ -181,7 +181,7 @@ t.test('invalid options and arguments are rejected with an explanation', async (
   })
   await using cluster = await createCluster()
   await assertRejects(t, cluster.chaos('kill', 'leader:none/0'), {
-    message: /"leader:none\/0" does not match any node/,
+    message: /^topic "none" does not exist/,
   })
   assertThrows(t, () => cluster.fail({ api: 'produce', error: 'NOT_CONTROLLER' }), {
     message: /Did you mean "Produce"/,

@@ -31,7 +31,7 @@ import { plural } from '../../../common/quantities.ts'
 import { systemRandom } from '../../../common/system-deps.ts'
 import { requireCommand } from '../exec/command-process.ts'
 import { print, say } from '../shared/output.ts'
-import { terminationSignals } from '../../../platform/signals.ts'
+import { onTermination } from '../../../platform/signals.ts'
 import { canInject } from '../../local-cluster/application-signals.ts'
 import { isUrl, runShellCommand } from '../../local-chaos/application-commands.ts'
 import { parseDependencies, requireReachable } from '../../local-chaos/application-dependencies.ts'
@@ -47,7 +47,8 @@ import { eachLine, historiesPath } from '../../local-chaos/history-file.ts'
 /** Runs the application without and with faults, and prints the verdict. */
 export async function chaosApplication(command: readonly string[], flags: ChaosAppFlags): Promise<number> {
   const plan = await buildPlan(command, flags)
-  const release = stopOnSignal(plan.stop)
+  // The first signal ends the run with a verdict. The second exits immediately, and the watchdogs clean up.
+  const release = onTermination(() => (plan.stop.signal.aborted ? process.exit(exit.interrupted) : plan.stop.abort()))
   try {
     if (plan.learned === undefined) announce(plan, `${plan.options.name} without faults…`)
     if ((flags.state ?? flags.check) !== undefined)
@@ -267,16 +268,4 @@ export async function checkApplication(path: string, flags: { readonly json?: tr
     ])
       print(line)
   return verdict.passed ? exit.ok : exit.failed
-}
-
-/** The first signal ends the run with a verdict. The second exits immediately, and the watchdog cleans up. */
-function stopOnSignal(stop: AbortController): () => void {
-  const onSignal = (): void => {
-    if (stop.signal.aborted) process.exit(exit.interrupted)
-    stop.abort()
-  }
-  for (const name of terminationSignals) process.on(name, onSignal)
-  return () => {
-    for (const name of terminationSignals) process.off(name, onSignal)
-  }
 }

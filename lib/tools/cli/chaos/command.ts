@@ -40,22 +40,21 @@ const sections: Readonly<Record<string, ((chaos: CliCommand) => void) | undefine
   'Clients and histories': addOthers,
 }
 
-const loadProcesses = async () => (await import('./process-commands.ts')).chaosProcesses
 const loadDisks = () => import('./disk-faults.ts')
 const loadFaults = () => import('./faults.ts')
+const loadRepair = async () => (await loadFaults()).chaosRepair
 
 /** Adds the subcommand of a fault. Its scope determines its arguments and its handler. */
 function addFault(chaos: CliCommand, kind: FaultKind): unknown {
   const row = faultTable[kind]
-  if (row.scope === 'clients')
-    return declareClients(chaos).handler(async () => (await import('./client-faults.ts')).chaosClients)
+  if (row.scope === 'clients') return declareClients(chaos).handler(async () => (await loadFaults()).chaosClients)
   if (row.scope === 'directory')
     return declareDiskLoss(chaos, kind).handler(async () => (await loadDisks()).chaosDiskLoss, kind)
   const command = declareFault(chaos, kind)
   if (row.scope === 'process') {
     const signal = command.argument('<nodes...>', targets)
     if (row.action === 'stop') withGrace(signal)
-    return signal.handler(loadProcesses, row.action)
+    return signal.handler(async () => (await loadFaults()).chaosFault, kind)
   }
   const run = async (words: readonly string[], flags: ChaosFlags & FaultOptions): Promise<number> =>
     (await loadFaults()).chaosFault(kind, words, flags)
@@ -77,7 +76,7 @@ function addFault(chaos: CliCommand, kind: FaultKind): unknown {
 }
 
 function addCommon(chaos: CliCommand): void {
-  declareStart(chaos).handler(loadProcesses, 'start')
+  declareStart(chaos).handler(loadRepair, 'start')
   declareAct(chaos, 'heal')
     .description('remove all disk, clock, network and client faults')
     .argument('[nodes...]', `${targets} (default: all)`)
@@ -89,10 +88,7 @@ function addCommon(chaos: CliCommand): void {
 }
 
 function addResume(chaos: CliCommand): void {
-  declareSignal(chaos, 'resume', 'resume paused nodes (SIGCONT)', 'samsa chaos resume 2').handler(
-    loadProcesses,
-    'resume',
-  )
+  declareSignal(chaos, 'resume', 'resume paused nodes (SIGCONT)', 'samsa chaos resume 2').handler(loadRepair, 'resume')
 }
 
 function addBackup(chaos: CliCommand): void {

@@ -2,8 +2,9 @@
 import { existsSync } from 'node:fs'
 import { exit, Failure } from '../../common/failure.ts'
 import { dirFlag } from '../../local-cluster/cluster-files.ts'
-import { requireState } from '../../local-cluster/cluster-state.ts'
-import { targetNodes } from '../../local-cluster/node-targets.ts'
+import { requireNode, requireState } from '../../local-cluster/cluster-state.ts'
+import { selectNodes } from '../../chaos/selectors.ts'
+import { recordFault } from '../../local-chaos/local-nodes.ts'
 import type { ChaosFlags, DiskLossFlags } from './flags.ts'
 import { say } from '../shared/output.ts'
 import { actOnNodes, changed, type NodeOutcome } from '../../local-chaos/node-actions.ts'
@@ -14,7 +15,7 @@ import {
   risksOfLosing,
   unsafeLossFailure,
 } from '../../local-chaos/node-disks.ts'
-import { printOutcomes } from './process-commands.ts'
+import { nodesOf, outcomePrinter } from './faults.ts'
 import type { FaultKind } from '../../../common/fault-table.ts'
 
 /** How long to wait for lagging replicas and voters to catch up before a command is rejected. */
@@ -22,9 +23,11 @@ const catchUpMs = 2000
 
 /** Copies the nodes' data directories for a later rollback. */
 export async function chaosBackup(words: readonly string[], flags: ChaosFlags): Promise<void> {
-  const startedAt = performance.now()
+  const report = outcomePrinter('backup', flags)
   const state = await requireState(flags.dir)
-  const nodes = await targetNodes(words, state, flags.timeout * 1000)
+  const nodes = (await selectNodes(await nodesOf(flags), words, 'disk')).map((id) => requireNode(state, id))
+  // The copy pauses the nodes, which can cause a failover.
+  await recordFault(state.dir)
   // Ctrl-C must run the exit handler that resumes a paused node.
   const interrupt = (): never => process.exit(exit.interrupted)
   process.once('SIGINT', interrupt)
@@ -38,15 +41,15 @@ export async function chaosBackup(words: readonly string[], flags: ChaosFlags): 
   } finally {
     process.off('SIGINT', interrupt)
   }
-  printOutcomes('backup', outcomes, startedAt, flags)
+  report(outcomes)
 }
 
 /** Kills nodes, empties their directories or restores their backups, and restarts those that were running. */
 export async function chaosDiskLoss(kind: FaultKind, words: readonly string[], flags: DiskLossFlags): Promise<void> {
-  const startedAt = performance.now()
+  const report = outcomePrinter(kind, flags)
   const state = await requireState(flags.dir)
   const { dir } = state
-  const ids = (await targetNodes(words, state, flags.timeout * 1000)).map(({ id }) => id)
+  const ids = await selectNodes(await nodesOf(flags), words, 'disk')
   const backupOf = (id: number): string | undefined => (kind === 'wipe' ? undefined : backupPath(dir, id, 'user'))
   const missing = ids.find((id) => kind === 'rollback' && !existsSync(backupPath(dir, id, 'user')))
   if (missing !== undefined)
@@ -57,6 +60,7 @@ export async function chaosDiskLoss(kind: FaultKind, words: readonly string[], f
   if (risks.length > 0 && flags.force !== true)
     throw unsafeLossFailure(ids, [...risks, 'Nothing was changed. Add --force to do it anyway.'])
   for (const risk of risks) say(`Warning: ${risk}`)
+  await recordFault(dir)
   const wereRunning: number[] = []
   for (const id of ids) if (await replaceDirectory(dir, id, backupOf(id))) wereRunning.push(id)
   const toStart = state.nodes.filter(({ id }) => wereRunning.includes(id))
@@ -68,5 +72,5 @@ export async function chaosDiskLoss(kind: FaultKind, words: readonly string[], f
       ? changed({ id, pid: null }, `${done}, and stays down until you run "samsa chaos start ${id}${dirFlag(dir)}"`)
       : changed(node, `${done}, and has restarted`)
   })
-  printOutcomes(kind, outcomes, startedAt, flags)
+  report(outcomes)
 }

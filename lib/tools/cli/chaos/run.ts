@@ -16,7 +16,6 @@ import { printVerdict, printVerdictJson, type VerdictPlace } from './verdict-tex
 import { withRunLock } from '../../local-chaos/run-lock.ts'
 import { type ClusterState, requireState } from '../../local-cluster/cluster-state.ts'
 import { exit, Failure, readFailure, usageFailure } from '../../common/failure.ts'
-import { chaosActions } from '../../local-chaos/fault-injection.ts'
 import { plural } from '../../../common/quantities.ts'
 import { say } from '../shared/output.ts'
 import { nodeFaults } from './fault-words.ts'
@@ -58,7 +57,7 @@ async function prepareRun(state: ClusterState, scenario: readonly string[], flag
     )
   // `heal` fails if fault injection is disabled, so calling it here reports that problem before the run starts.
   if (options.kinds.some((kind) => faultTable[kind].repair === 'heal' || isDiskLoss(kind)))
-    await chaosActions(flags.dir, 30_000, say).heal()
+    await localRunDeps(state, say).actions.heal()
   if (options.kinds.some(isDiskLoss)) await requireRedundancy(state, options)
   const comparison = await queryNodes(state.nodes, options.recoveryMs, (cluster) => compareSettings(cluster, options))
   return {

@@ -9,6 +9,7 @@ import { armTrigger, validateTrigger } from '../../chaos/trigger.ts'
 import { exit, Failure, systemCode } from '../../common/failure.ts'
 import { requireState } from '../../local-cluster/cluster-state.ts'
 import { localClientDeps } from '../../local-cluster/node-client.ts'
+import { onInterrupt } from '../shared/interruption.ts'
 import { print, printJson, say } from '../shared/output.ts'
 import { faultFailure } from '../../local-chaos/fault-injection.ts'
 import type { TriggerFlags } from './flags.ts'
@@ -31,12 +32,7 @@ export async function chaosAt(name: string, flags: TriggerFlags): Promise<number
   const trigger = await armTrigger(brokers, localClientDeps(state.dir), point, options).catch((error: unknown) => {
     throw error instanceof ResponseError ? faultFailure(error, state.dir) : error
   })
-  let isInterrupted = false
-  const interrupt = (): void => {
-    isInterrupted = true
-    trigger.cancel()
-  }
-  for (const signal of terminationSignals) process.once(signal, interrupt)
+  const interrupt = onInterrupt(() => trigger.cancel(), terminationSignals)
   const timer = setTimeout(() => trigger.cancel(), Math.min(timeout * 1000, 2 ** 31 - 1))
   if (flags.background === true) process.send?.('armed')
   else say(`Waiting up to ${timeout} s for ${plural(times, 'request')} at ${point}…`)
@@ -47,7 +43,7 @@ export async function chaosAt(name: string, flags: TriggerFlags): Promise<number
     for (const { node, api, clientId } of requests)
       print(`Node ${node}, ${api} of client "${clientId ?? ''}": ${describePoint(point)}.`)
   if (hit.length >= times) return exit.ok
-  if (isInterrupted) return exit.interrupted
+  if (interrupt.happened()) return exit.interrupted
   throw new Failure(
     exit.unreachable,
     `${hit.length} of ${plural(times, 'request')} reached ${point} in ${timeout} s.`,

@@ -6,7 +6,7 @@ import { readState } from '../../local-cluster/cluster-state.ts'
 import { usageFailure } from '../../common/failure.ts'
 import { aliasesHeading } from '../shared/help.ts'
 import { defaultDir } from '../../local-cluster/cluster-files.ts'
-import { targetWords } from '../../local-cluster/node-targets.ts'
+import { selectorWords } from '../../chaos/selectors.ts'
 import { print } from '../shared/output.ts'
 import { takesTopics } from '../shared/aliases.ts'
 import { tryRequest } from '../shared/with-cluster.ts'
@@ -157,7 +157,7 @@ async function chaosArguments(
   const name = (declared[givenCount] ?? declared.find(({ variadic }) => variadic))?.name() ?? ''
   if (name === 'fault') return plain(clientEffects)
   return ['nodes', 'node', 'from', 'to'].includes(name)
-    ? [...(await nodeIds(words)), ...Object.entries(targetWords)]
+    ? [...(await nodeIds(words)), ...Object.entries(selectorWords)]
     : []
 }
 

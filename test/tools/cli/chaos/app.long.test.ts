@@ -141,6 +141,15 @@ t.test('exec names --kafka-timing only after a failover that no command has inje
   assertMatch(t, injected, { code: 1, stderr: /^samsa: the logs of the nodes are kept/ })
 })
 
+t.test('exec names a slow leader that was replaced before the first recorded fault', async (t) => {
+  // Without its record, the fault is like a slow machine. The later fault must not hide the failover.
+  const script = `set -e; ${command} topic create t --partitions 3; ${command} chaos cpu-slow 3
+    until grep -q slowLeader "$SAMSA_DIR"/*.log; do sleep 0.1; done
+    rm "$SAMSA_DIR/chaos/first-fault.time"; ${command} chaos kill 1; exit 1`
+  const words = ['exec', '--nodes', '3', '--set', 'broker.session.timeout.ms=6000', '--', 'sh', '-c', script]
+  assertMatch(t, await samsa(words, { env }), { code: 1, stderr: /failed over because node.* 3 responded too slowly/ })
+})
+
 async function leftBehind(): Promise<readonly string[]> {
   return (await readdir(folder)).filter((name) => name.startsWith('samsa-'))
 }
