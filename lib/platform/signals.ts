@@ -57,6 +57,11 @@ export function exitWithSignal(name: NodeJS.Signals): void {
   process.kill(process.pid, name)
 }
 
+/** Makes SIGABRT from another process print a stack trace, as an abort from within does. It would leave no trace. */
+export function reportAborts(): void {
+  if (!isWindows) process.once('SIGABRT', () => process.abort())
+}
+
 /** Whether a signal means that a memory-mapped file could not be read. */
 export function isMappedReadError(signal: NodeJS.Signals | null | undefined): boolean {
   return signal === 'SIGBUS'

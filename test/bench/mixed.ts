@@ -53,13 +53,13 @@ async function prepare(target: Target, durationMs: number): Promise<PreparedWork
       const cpuBefore = cpuSeconds(target.pids)
       await workload.start(durationMs)
       await delay(systemClock, durationMs)
-      const isSettled = await workload.stop()
+      await workload.drain()
       const total = events.at(-1)
-      if (!isSettled || total?.e !== 'total') throw new Error(`${target.name}: the tenants did not finish`)
+      if (total?.e !== 'total') throw new Error(`${target.name}: the tenants did not finish`)
       return trialOf(total.period, cpuSeconds(target.pids) - cpuBefore)
     },
     async end() {
-      if (!(await workload.verify())) throw new Error(`${target.name}: the topics cannot be read`)
+      await workload.finish()
       const anomaly = events.find(({ e }) => e === 'anomaly')
       if (anomaly !== undefined) throw new Error(`${target.name}: ${JSON.stringify(anomaly)}`)
       for (const tenant of tenants) await deleteTopicOn(target, topicOf(prefix, tenant))

@@ -355,11 +355,21 @@ async function runClients(seed: number, plan: Plan, scene: Scene, deps: JobDeps)
     readers: [['reader', plan.reading] as const],
   }
   const nodes = cluster.nodes.map(({ id }) => id)
-  const options = { ...runOptions, ...plan, observation, durationMs, seed, replicas, nodes, brokers }
+  const options = {
+    ...runOptions,
+    ...plan,
+    observation,
+    durationMs,
+    seed,
+    replicas,
+    nodes,
+    brokers,
+    allowsNoEffect: true,
+  }
   const running = new ChaosRun(options, chaosDeps(cluster, plan, append), new AbortController().signal).run()
   const finishes = await startJobs(plan.jobs, deps)
   const verdict = await running
-  if (!verdict.passed) {
+  if (verdict.result !== 'passed') {
     const { anomalies, ended } = verdict
     return deps.fail(anomalies[0]?.what ?? `recovered ${ended?.recovered}, ${ended?.crashes} crashes; ${recovery}`)
   }

@@ -13,6 +13,7 @@ import { type CopiesEvent, finalReader } from './core/events.ts'
 import { decodeCopy } from './core/record-value.ts'
 import type { SeededRandom } from './core/seeded-random.ts'
 import { delay } from '../../io/delay.ts'
+import type { Job, JobContext } from './job.ts'
 import { Processor, type ProcessorRole } from './processor.ts'
 import { readingOptions } from './reader.ts'
 import type { Recorder } from './recorder.ts'
@@ -32,10 +33,11 @@ export function chainTopics(topic: string): readonly string[] {
 }
 
 /** Runs the processors and readers of all stages. */
-export class Chain {
+export class Chain implements Job {
   readonly #topic: string
   readonly #partitions: readonly number[]
   readonly #judgesOutages: boolean
+  readonly #recoveryMs: Millis
   readonly #newClient: () => Cluster
   readonly #recorder: Recorder
   readonly #deps: ClientDeps & { readonly pace: RunPace }
@@ -49,58 +51,41 @@ export class Chain {
   #isFinishing = false
   #hasStopped = false
 
-  constructor(
-    {
-      topic,
-      partitions,
-      maxOutageMs,
-    }: { readonly topic: string; readonly partitions: number; readonly maxOutageMs?: Millis | undefined },
-    newClient: () => Cluster,
-    recorder: Recorder,
-    deps: ClientDeps & { readonly pace: RunPace },
-    random: SeededRandom,
-  ) {
+  /** Starts all processors and readers. */
+  constructor(context: JobContext, deps: ClientDeps, random: SeededRandom) {
+    const { topic, partitions, maxOutageMs, newClient, recorder, pace } = context
+    this.#recoveryMs = context.recoveryMs
     this.#topic = topic
     this.#judgesOutages = maxOutageMs !== undefined
     this.#partitions = Array.from({ length: partitions }, (_, partition) => partition)
     this.#newClient = newClient
     this.#recorder = recorder
-    this.#deps = deps
+    this.#deps = { ...deps, pace }
     this.#random = random
-  }
-
-  /** Starts all processors and readers. */
-  start(): void {
     for (const role of this.#roles()) this.#work.push(this.#keepRunning(role))
     for (const stage of stages) this.#work.push(this.#follow(stage))
   }
 
   /**
    * Lets the processors copy the remaining records, up to the `ends` of the run's topic, and then reads every stage
-   * from start to end. Returns whether both succeeded in time.
+   * from start to end. Rejects unless both succeed in time.
    */
-  async finish(ends: readonly (Offset | undefined)[], limitMs: Millis): Promise<boolean> {
+  async finish(ends: readonly (Offset | undefined)[]): Promise<void> {
+    const limitMs = this.#recoveryMs
     this.#isFinishing = true
     const deadline = this.#recorder.now() + limitMs
     const lagging = (): readonly number[] =>
       this.#partitions.filter((partition) => (this.#copied.get(partition) ?? 0) < (ends[partition] ?? 0))
     while (lagging().length > 0 && this.#recorder.now() < deadline) await delay(this.#deps.clock, 50)
-    for (const partition of lagging())
-      this.#recorder.trouble(
-        finalReader,
-        `only ${this.#copied.get(partition) ?? 0} of ${ends[partition]} records of partition ${partition} were copied through all stages of the transaction chain`,
-      )
-    const isComplete = lagging().length === 0
+    const backlogs = lagging().map(
+      (partition) => `${this.#copied.get(partition) ?? 0} of ${ends[partition]} records of partition ${partition}`,
+    )
     await this.stop()
-    try {
-      await this.#endTransactions(limitMs)
-      for (const stage of stages) await this.#readAll(stage, limitMs)
-    } catch (error) {
-      this.#recorder.trouble(finalReader, error)
-      return false
-    }
+    await this.#endTransactions(limitMs)
+    for (const stage of stages) await this.#readAll(stage, limitMs)
     this.#recorder.add({ e: 'stagesRead', t: this.#recorder.now() })
-    return isComplete
+    if (backlogs.length > 0)
+      throw new Error(`the transactions have copied only ${backlogs.join(', ')} through all stages`)
   }
 
   /** Kills all processors. */

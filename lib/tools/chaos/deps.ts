@@ -2,6 +2,7 @@
 import type { NodeId } from '../../common/ids.ts'
 import type { ClientDeps } from '../../client/deps.ts'
 import type { Phase } from '../../common/request-steps.ts'
+import type { Crash } from './core/crashes.ts'
 import type { NodeUsage } from './core/mixed/statistics.ts'
 import type { RunPace } from './pace.ts'
 import type { Injection } from '../../common/fault-table.ts'
@@ -86,6 +87,8 @@ export interface ChaosDeps {
   readonly actions: ChaosActions
   readonly controller: FindController
   processes(): Promise<ReadonlyMap<NodeId, ProcessState>>
+  /** Returns a function that lists the fatal errors and aborts of nodes since this call. */
+  readonly watchCrashes?: () => Promise<() => Promise<readonly Crash[]>>
   /** Required for the faults `wipe` and `rollback`. */
   readonly disks?: DiskActions
   /** Required for application faults. */

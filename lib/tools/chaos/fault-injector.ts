@@ -7,6 +7,7 @@ import type { Clock } from '../../common/deps.ts'
 import type { FaultEvent, HealedEvent } from './core/events.ts'
 import {
   describeNumbers,
+  extraHoldMs,
   type FaultShape,
   type FaultTarget,
   isOfApplication,
@@ -39,7 +40,9 @@ export interface ClusterState {
    */
   isHealthy(sinceMs: Millis): boolean
   /** How long a fault waits for a healthy cluster. Defaults to 10 s. */
-  readonly patienceMs?: Millis
+  readonly patienceMs?: Millis | undefined
+  /** Prolongs the faults that the cluster detects by this timeout. Without it, faults last as planned. */
+  readonly sessionTimeoutMs?: Millis | undefined
 }
 
 const defaultPatienceMs: Millis = 10_000
@@ -131,7 +134,7 @@ export class FaultInjector {
     await this.#until(() => this.#recorder.now() >= untilMs)
   }
 
-  /** Stops counting exited nodes as crashes until the next `restore`, because a scenario may kill any node. */
+  /** Stops counting exits until the next `restore`, because a scenario may kill any node. */
   expectExits(): void {
     for (const node of this.#cluster.nodes) this.#down.set(node, 'gone')
   }
@@ -150,7 +153,7 @@ export class FaultInjector {
       await this.#until(() => this.#recorder.now() >= Math.min(dueAt, untilMs))
       // A run without any fault would pass without having tested anything, so the first fault is never too late.
       if (this.#signal.aborted || (this.#recorder.now() >= untilMs && this.begun > 0)) break
-      await this.inject(fault)
+      await this.inject({ ...fault, holdMs: fault.holdMs + extraHoldMs(fault.kind, this.#cluster.sessionTimeoutMs) })
       healedAt = this.#recorder.now()
       // A late fault delays the following faults, so that the intervals between them are preserved.
       lateMs = Math.max(lateMs, healedAt - fault.atMs - fault.holdMs)
@@ -289,7 +292,7 @@ export class FaultInjector {
     // Delaying one node gives the remaining majority a chance to elect the node that lost its data.
     const last = down.findLast((each) => each !== node)
     const start = async (each: NodeId): Promise<void> => {
-      if (each === last) await delay(this.#clock, lastStartMs)
+      if (each === last) await delay(this.#clock, lastStartMs + extraHoldMs('pause', this.#cluster.sessionTimeoutMs))
       await actions.start(each)
       this.#down.delete(each)
     }

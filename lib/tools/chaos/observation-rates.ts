@@ -6,6 +6,8 @@ import type { ReadingStyle } from './reader.ts'
 export interface ObservationRates {
   /** The interval at which each broker is polled. */
   readonly pollMs: Millis
+  /** The interval at which each broker is asked for the controller. Without it, elections are not recorded. */
+  readonly quorumPollMs?: Millis
   /** Reads from followers start up to this many records before the end. */
   readonly followerReadBack: number
   /**
@@ -19,6 +21,7 @@ export interface ObservationRates {
 /** The settings for real clusters. The short poll interval catches a new leader before it knows the high watermark. */
 export const defaultObservationRates: ObservationRates = {
   pollMs: 50,
+  quorumPollMs: 500,
   followerReadBack: 300,
   rereadRate: 3000,
   readers: [

@@ -52,29 +52,37 @@ interface Span {
   readonly begunAt: Millis
 }
 
-/** Reads until it is stopped. */
+/** A job that reads until it is stopped. */
 export class Reader {
   readonly #cluster: Cluster
   readonly #options: ReaderSetting
   readonly #recorder: Recorder
   readonly #clock: Clock
-  readonly #random: Random
+  readonly #random: Pick<Random, 'below'>
   readonly #positions = new Map<number, Offset>()
   readonly #spans = new Map<number, Span>()
+  readonly #running: Promise<void>
   #consumer: Fetcher | undefined
   #stopped = false
 
-  constructor(cluster: Cluster, options: ReaderSetting, recorder: Recorder, clock: Clock, random: Random) {
+  constructor(
+    cluster: Cluster,
+    options: ReaderSetting,
+    recorder: Recorder,
+    clock: Clock,
+    random: Pick<Random, 'below'>,
+  ) {
     this.#cluster = cluster
     this.#options = options
     this.#recorder = recorder
     this.#clock = clock
     this.#random = random
     for (let partition = 0; partition < options.partitions; partition++) this.#positions.set(partition, 0)
+    this.#running = this.#run()
   }
 
   /** Reads until `stop` is called. Errors are recorded, and the read is retried. */
-  async run(): Promise<void> {
+  async #run(): Promise<void> {
     while (!this.#stopped) {
       try {
         await this.#round()
@@ -86,9 +94,14 @@ export class Reader {
     }
   }
 
-  stop(): void {
+  drain(): Promise<void> {
+    return this.stop()
+  }
+
+  stop(): Promise<void> {
     this.#stopped = true
     this.#consumer?.close()
+    return this.#running
   }
 
   /** Reads each partition from a new position to a goal offset. `follow` has no goals, and reads until `stop`. */

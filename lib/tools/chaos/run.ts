@@ -5,32 +5,31 @@
  */
 import { throwError } from '../../client/admin/changes.ts'
 import { createTopics } from '../../client/admin/topics.ts'
-import { Fetcher } from '../../client/consumer/fetcher.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import { earliestTimestamp, latestTimestamp, listOffsets } from '../../client/admin/offsets.ts'
-import type { Millis, NodeId, Offset } from '../../common/ids.ts'
-import { Chain, chainTopics } from './chain.ts'
-import { chaosClient } from './clients.ts'
-import { FaultInjector, type FaultLog } from './fault-injector.ts'
-import { type BegunEvent, finalReader, type ReadRun, type WorkloadKind } from './core/events.ts'
-import { HistoryChecker, type RecordCounts, type Verdict } from './core/history-checker.ts'
-import { drawSchedule, type PlannedFault, runDefaults } from './core/schedule.ts'
-import { SeededRandom } from './core/seeded-random.ts'
-import { delay } from '../../io/delay.ts'
-import type { ChaosDeps } from './deps.ts'
-import { stallMs } from './core/mixed/progress.ts'
-import { mixedTopics, MixedWorkload } from './mixed/workload.ts'
-import { addRuns, Reader, readingOptions } from './reader.ts'
-import { Recorder } from './recorder.ts'
-import { defaultObservationRates, mixedObservationRates, type ObservationRates } from './observation-rates.ts'
-import { type PartitionView, type WatchedBroker, Watcher } from './watcher.ts'
-import { Workload } from './workload.ts'
-import { defaultPace, type RunPace } from './pace.ts'
 import type { FaultKind } from '../../common/fault-table.ts'
-import { playScenario, type Scenario } from './scenario.ts'
+import type { Millis, NodeId } from '../../common/ids.ts'
+import { delay } from '../../io/delay.ts'
+import { chainTopics } from './chain.ts'
+import { chaosClient } from './clients.ts'
+import type { Crash } from './core/crashes.ts'
+import type { BegunEvent, WorkloadKind } from './core/events.ts'
 import { faultScript } from './core/fault-script.ts'
-import type { Job } from './engine/job.ts'
-import { startJobs } from './engine/start-jobs.ts'
+import { HistoryChecker, type RecordCounts, type Verdict } from './core/history-checker.ts'
+import { drawSchedule, type PlannedFault } from './core/schedule.ts'
+import type { ChaosDeps } from './deps.ts'
+import { FaultInjector, type FaultLog } from './fault-injector.ts'
+import { readAll, settleHighWatermarks } from './final-read.ts'
+import type { Job, JobContext } from './job.ts'
+import { mixedTopics } from './mixed/workload.ts'
+import { defaultObservationRates, mixedObservationRates, type ObservationRates } from './observation-rates.ts'
+import { defaultPace, type RunPace } from './pace.ts'
+import { Recorder } from './recorder.ts'
+import { playScenario, type Scenario } from './scenario.ts'
+import { startJobs } from './start-jobs.ts'
+import { type PartitionView, type WatchedBroker, Watcher } from './watcher.ts'
+
+/** The facts about the cluster's settings that the verdict reports. */
+export type ClusterSettings = Pick<BegunEvent, 'isUnclean' | 'warnings' | 'sessionTimeoutMs'>
 
 /** Workload, faults and cluster of a run. */
 export interface RunOptions {
@@ -66,8 +65,9 @@ export interface RunOptions {
   /** The acks of the main topic's producers, if they do not wait for all replicas. */
   readonly acks?: 1 | undefined
   readonly topicConfigs?: Readonly<Record<string, string>>
-  /** The facts about the cluster's settings that the verdict reports. */
-  readonly comparison?: Pick<BegunEvent, 'isUnclean' | 'warnings'>
+  readonly comparison?: ClusterSettings
+  /** Whether the run can pass although no fault has had an effect. */
+  readonly allowsNoEffect?: boolean
 }
 
 /** Returns the configs of the run's topics. */
@@ -127,10 +127,6 @@ export class UnhealthyClusterError extends Error {
   }
 }
 
-const producers = 2
-/** The main topic's share of the rate in a mixed run. It is small, because the checker remembers each record. */
-const mixedRateShare = 0.05
-
 function observationOf({ observation, workload }: RunOptions): ObservationRates {
   return (
     observation ?? (workload === 'mixed' || workload === 'engine' ? mixedObservationRates : defaultObservationRates)
@@ -148,10 +144,7 @@ export class ChaosRun {
   readonly #faultLog: FaultLog
   readonly #signal: AbortSignal
   readonly #clients: Cluster[] = []
-  readonly #mixed: MixedWorkload | undefined
-  #workload: Workload | undefined
-  #chain: Chain | undefined
-  #jobs: readonly Job[] = []
+  readonly #jobs: Job[] = []
   #phase: Phase = 'starting'
 
   /** `signal` ends the run early; the cluster is healed and the history checked as usual. */
@@ -161,25 +154,25 @@ export class ChaosRun {
     this.#pace = deps.pace ?? defaultPace
     this.#signal = signal
     this.#recorder = new Recorder(deps.client.clock, (line) => deps.append(line), new HistoryChecker())
-    if (options.workload === 'mixed')
-      this.#mixed = new MixedWorkload({ ...options, scale: options.rate / runDefaults.rate }, deps, this.#recorder)
     const monitoring = { ...observationOf(options), ...this.#pace }
-    this.#watcher = new Watcher(options.brokers, options.topic, this.#recorder, deps.client, monitoring)
+    this.#watcher = new Watcher(options, this.#recorder, deps.client, monitoring)
+    const jobs = this.#jobs
     const cluster = {
       nodes: options.nodes,
       brokers: options.brokers.map(({ id }) => id),
       leaderOf: (partition: number) => this.#watcher.partitions()[partition]?.leader,
-      isHealthy: (sinceMs: Millis) => this.#isHealthy(sinceMs) && !this.#jobs.some((job) => job.isBusy === true),
-      // In a mixed run, wait longer for a healthy cluster, because the next fault could end a stall undetected.
-      ...(this.#mixed === undefined ? {} : { patienceMs: 2 * stallMs }),
+      isHealthy: (sinceMs: Millis) => this.#obstacle(sinceMs) === undefined && !jobs.some((job) => job.isBusy),
+      get patienceMs() {
+        return jobs.find((job) => job.patienceMs !== undefined)?.patienceMs
+      },
+      sessionTimeoutMs: options.holdMs === undefined ? options.comparison?.sessionTimeoutMs : undefined,
     }
     this.#faultLog = {
       now: () => this.#recorder.now(),
       trouble: (who, error) => this.#recorder.trouble(who, error),
       add: (event) => {
         this.#recorder.add(event)
-        this.#mixed?.onFault(event)
-        if (event.e === 'fault') for (const job of this.#jobs) job.onFault?.(event)
+        for (const job of jobs) job.onFault?.(event)
       },
     }
     this.#injector = new FaultInjector(deps, cluster, this.#faultLog, signal)
@@ -213,63 +206,67 @@ export class ChaosRun {
 
   /** Runs the workload and the faults. Throws if the run cannot start, for example if the topic cannot be created. */
   async run(): Promise<Verdict> {
-    const { durationMs, hasExternalFaults = false } = this.#options
+    const { hasExternalFaults = false } = this.#options
+    const parts = { recorder: this.#recorder, clock: this.#deps.client.clock, pace: this.#pace }
+    const context = { ...this.#options, ...parts, newClient: this.#client.bind(this) }
     try {
+      const listCrashes = await this.#deps.watchCrashes?.()
       await this.#createTopic()
-      await this.#mixed?.createTopics()
-      await this.#mixed?.start(durationMs)
       const watching = this.#watcher.run()
-      const workload = (this.#workload = await this.#startWorkload())
-      if (this.#options.workload === 'transactions') this.#startChain()
-      const parts = { recorder: this.#recorder, clock: this.#deps.client.clock, pace: this.#pace }
-      this.#jobs = startJobs(this.#options.workload, { ...this.#options, ...parts, newClient: this.#client.bind(this) })
-      const reading = this.#readers()
-      const reads = reading.map((reader) => reader.run())
-      const isHealthy = await this.#until(() => this.#isHealthy(0), this.#options.recoveryMs)
-      if (!this.#signal.aborted && !isHealthy && !hasExternalFaults) throw this.#unhealthyError()
+      const endOf = (partition: number) => this.#watcher.endOf(partition)
+      const load = { ...this.#options, observation: observationOf(this.#options), endOf }
+      for await (const job of startJobs(load, context, this.#deps)) this.#jobs.push(job)
+      const obstacle = await this.#untilHealthy(0, this.#signal)
+      if (!this.#signal.aborted && obstacle !== undefined && !hasExternalFaults)
+        throw new UnhealthyClusterError(obstacle, this.#watcher.isHealthy() ? [] : this.#watcher.partitions())
       this.#phase = 'running'
       const scenarioFailure = await this.#injectFaults()
       this.#phase = 'recovering'
-      const recovered = await this.#recover(workload)
-      // Without a recovery, each of the final checks may time out, so they run concurrently.
-      const finishingJobs = recovered ? undefined : this.#finishJobs([])
-      for (const reader of reading) reader.stop()
-      await Promise.all(reads)
+      const isSettled = await this.#recover(context)
       this.#phase = 'reading'
-      const ends = await this.#readAll()
+      const ends = await readAll(context)
       const lastEnds = ends.map((end) => end?.[1])
-      const isCopied = (await this.#chain?.finish(lastEnds, this.#options.recoveryMs)) ?? true
-      const isVerified = (await this.#mixed?.verify()) ?? true
-      const areJobsFinished = await (finishingJobs ?? this.#finishJobs(lastEnds))
+      const isFinished = await this.#succeed(
+        this.#jobs.map(async (job) => job.finish?.(lastEnds, isSettled).finally(async () => job.stop())),
+      )
       this.#watcher.stop()
       await watching
-      const { missed, crashes } = this.#injector
-      const reason = this.#signal.aborted ? 'interrupted' : 'complete'
+      // This also counts a node that has exited during the final checks.
+      await this.#succeed([this.#injector.restore()])
+      const crashes = this.#recordCrashes((await listCrashes?.()) ?? [])
       this.#recorder.add({
         e: 'ended',
         t: this.#recorder.now(),
-        reason,
-        recovered: recovered && isCopied && isVerified && areJobsFinished,
-        missedFaults: missed,
+        reason: this.#signal.aborted ? 'interrupted' : 'complete',
+        recovered: isSettled && isFinished,
+        isSettled,
+        missedFaults: this.#injector.missed,
         crashes,
         scenarioFailure,
         ends,
       })
       return this.#recorder.checker.verdict()
+    } catch (error) {
+      await this.#succeed([this.#injector.restore()])
+      throw error
     } finally {
       this.#watcher.stop()
-      await this.#injector.restore().catch((error: unknown) => this.#recorder.trouble('end', error))
-      await this.#chain?.stop()
-      await Promise.all(this.#jobs.map((job) => job.stop()))
-      this.#mixed?.close()
+      await Promise.all(this.#jobs.map(async (job) => job.stop()))
       for (const client of this.#clients) client.close()
     }
   }
 
-  async #finishJobs(ends: readonly (Offset | undefined)[]): Promise<boolean> {
-    const results = await Promise.allSettled(this.#jobs.map((job) => job.finish(ends).finally(() => job.stop())))
+  /** Returns whether all of these steps succeed, and records the errors of the others. */
+  async #succeed(steps: readonly Promise<unknown>[]): Promise<boolean> {
+    const results = await Promise.allSettled(steps)
     for (const result of results) if (result.status === 'rejected') this.#recorder.trouble('recovery', result.reason)
     return results.every(({ status }) => status === 'fulfilled')
+  }
+
+  /** Returns the number of crashes. The injector finds most of them too, and also the exits that leave no report. */
+  #recordCrashes(crashes: readonly Crash[]): number {
+    for (const crash of crashes) this.#recorder.add({ e: 'crash', t: this.#recorder.now(), ...crash })
+    return Math.max(this.#injector.crashes, crashes.filter(({ isDiskFault }) => !isDiskFault).length)
   }
 
   /** Resolves with the failure of the scenario, if there is one. */
@@ -284,7 +281,8 @@ export class ChaosRun {
   }
 
   async #createTopic(): Promise<void> {
-    const { topic, partitions, seed, durationMs, kinds, nodes, maxOutageMs, acks, comparison } = this.#options
+    const { topic, partitions, seed, durationMs, kinds, nodes, maxOutageMs, acks, comparison, allowsNoEffect } =
+      this.#options
     const configs = topicConfigsOf(this.#options)
     this.#recorder.add({
       e: 'begun',
@@ -302,9 +300,10 @@ export class ChaosRun {
       ...(this.#options.isPeer === true ? { isPeer: true } : {}),
       ...(maxOutageMs === undefined ? {} : { maxOutageMs }),
       ...(acks === undefined ? {} : { acks }),
+      ...(allowsNoEffect === true ? { allowsNoEffect } : {}),
       ...comparison,
     })
-    const names = this.#mixed === undefined ? topicsOf(this.#options) : [topic]
+    const names = this.#options.workload === 'mixed' ? [topic] : topicsOf(this.#options)
     const topics = names.map((name) => ({ name, partitions, replicationFactor: this.#options.replicas, configs }))
     const client = this.#client()
     if (this.#options.hasExternalFaults !== true) return throwError(await createTopics(client, topics, 15_000))
@@ -319,156 +318,19 @@ export class ChaosRun {
     }
   }
 
-  async #startWorkload(): Promise<Workload> {
-    const { topic, partitions, recoveryMs } = this.#options
-    const rate =
-      this.#mixed === undefined
-        ? this.#options.rate
-        : Math.max(producers * partitions, this.#options.rate * mixedRateShare)
-    const clusters = Array.from({ length: producers }, () => this.#client())
-    // Some brokers may not know the new topic yet.
-    for (const cluster of clusters)
-      await cluster.retry(
-        recoveryMs,
-        () => cluster.topic(topic),
-        () => true,
-      )
-    const provokesRetries = this.#options.workload === 'engine'
-    const options = {
-      topic,
-      partitions,
-      rate,
-      provokesRetries,
-      pace: this.#pace,
-      acks: this.#options.acks ?? -1,
-    } as const
-    const workload = new Workload(clusters, options, this.#recorder, this.#deps.client.clock)
-    workload.start()
-    return workload
+  /** Heals the cluster, and ends the load. Returns whether the cluster has recovered and committed its records. */
+  async #recover(context: JobContext): Promise<boolean> {
+    await this.#succeed([this.#injector.restore()])
+    const obstacle = await this.#untilHealthy(this.#recorder.now())
+    if (obstacle !== undefined) this.#recorder.trouble('recovery', `${obstacle} after ${context.recoveryMs} ms`)
+    const isDrained = await this.#succeed(this.#jobs.map(async (job) => job.drain?.()))
+    return obstacle === undefined && isDrained && (await this.#succeed([settleHighWatermarks(context)]))
   }
 
-  #startChain(): void {
-    const random = new SeededRandom(this.#options.seed)
-    const deps = { ...this.#deps.client, pace: this.#pace }
-    this.#chain = new Chain(this.#options, () => this.#client(), this.#recorder, deps, random)
-    this.#chain.start()
-  }
-
-  #readers(): readonly Reader[] {
-    const { topic, partitions, seed } = this.#options
-    const { readers, rereadRate } = observationOf(this.#options)
-    const random = new SeededRandom(seed)
-    const source = { below: (bound: number) => random.below(bound), uuid: () => this.#deps.client.random.uuid() }
-    const endOf = (partition: number): Offset => this.#watcher.endOf(partition)
-    const { clock } = this.#deps.client
-    return readers.map(
-      ([name, style]) =>
-        new Reader(
-          this.#client(),
-          { name, style, topic, partitions, rereadRate, endOf, pace: this.#pace },
-          this.#recorder,
-          clock,
-          source,
-        ),
-    )
-  }
-
-  /** Heals the cluster, then waits until all partitions are in sync and writable and all records have an outcome. */
-  async #recover(workload: Workload): Promise<boolean> {
-    await this.#injector.restore().catch((error: unknown) => this.#recorder.trouble('recovery', error))
-    const since = this.#recorder.now()
-    const isHealthy = await this.#until(() => this.#isHealthy(since), this.#options.recoveryMs, true)
-    workload.stop()
-    const isSettled = await this.#until(() => workload.unanswered === 0, this.#options.recoveryMs, true)
-    this.#recorder.flush(true)
-    const areTenantsSettled = (await this.#mixed?.stop()) ?? true
-    if (!isHealthy)
-      this.#recorder.trouble(
-        'recovery',
-        `some partitions are not in sync or not writable after ${this.#options.recoveryMs} ms`,
-      )
-    if (!isSettled) {
-      this.#recorder.trouble('recovery', `${workload.unanswered} records still have no outcome`)
-      this.#recorder.add({ e: 'unsettled', t: this.#recorder.now() })
-    }
-    return isHealthy && isSettled && areTenantsSettled
-  }
-
-  /** Reads every partition. Returns the start and end offset of each, or null for one that cannot be read. */
-  async #readAll(): Promise<(readonly [Offset, Offset] | null)[]> {
-    const { topic, partitions, recoveryMs } = this.#options
-    const cluster = this.#client()
-    const all = Array.from({ length: partitions }, (_, partition) => partition)
-    const listAll = (timestamp: number) =>
-      listOffsets(
-        cluster,
-        all.map((partition) => ({ topic, partition, timestamp })),
-        recoveryMs,
-      )
-    try {
-      const starts = (await listAll(earliestTimestamp)).map(({ offset }) => offset)
-      const ends = (await listAll(latestTimestamp)).map(({ offset }) => offset)
-      const read = await Promise.all(
-        all.map((partition) => this.#readPartition(partition, starts[partition] ?? 0, ends[partition] ?? 0)),
-      )
-      return read.map((isRead, partition) =>
-        isRead ? ([starts[partition] ?? 0, ends[partition] ?? 0] as const) : null,
-      )
-    } catch (error) {
-      this.#recorder.trouble(finalReader, error)
-      return all.map(() => null)
-    }
-  }
-
-  async #readPartition(partition: number, start: Offset, end: Offset): Promise<boolean> {
-    const consumer = new Fetcher(this.#client(), {
-      ...readingOptions(this.#pace),
-      retryTimeoutMs: this.#options.recoveryMs,
-    })
-    consumer.assign([{ topic: this.#options.topic, partition, offset: start }])
-    const timer = this.#deps.client.clock.after(this.#options.recoveryMs + end - start, () => consumer.close())
-    let position = start
-    try {
-      while (position < end) {
-        const chunk = await consumer.next()
-        if (chunk === undefined)
-          throw new Error(`partition ${partition} could only be read up to offset ${position} of ${end}`)
-        const runs: ReadRun[] = []
-        addRuns(runs, chunk)
-        this.#recorder.read({
-          reader: finalReader,
-          partition,
-          from: position,
-          next: chunk.nextOffset,
-          highWatermark: chunk.highWatermark,
-          runs,
-        })
-        position = chunk.nextOffset
-      }
-      return true
-    } catch (error) {
-      this.#recorder.trouble(finalReader, error)
-      return false
-    } finally {
-      timer.cancel()
-      consumer.close()
-    }
-  }
-
-  /** Returns whether all replicas are in sync and every partition has acknowledged records since `sinceMs`. */
-  #isHealthy(sinceMs: Millis): boolean {
-    if (this.#mixed?.hasCaughtUp === false || this.#jobs.some((job) => !job.hasStarted)) return false
-    return this.#watcher.isHealthy(this.#options.replicas) && this.#workload?.wroteEverywhereSince(sinceMs) === true
-  }
-
-  #unhealthyError(): UnhealthyClusterError {
-    if (!this.#watcher.isHealthy(this.#options.replicas))
-      return new UnhealthyClusterError('some replicas are still out of sync', this.#watcher.partitions())
-    if (this.#mixed?.hasCaughtUp === false)
-      return new UnhealthyClusterError('the replicas have not caught up with the mixed workload', [])
-    if (this.#jobs.some((job) => !job.hasStarted))
-      return new UnhealthyClusterError('no offset commit or admin call has succeeded', this.#watcher.partitions())
-    return new UnhealthyClusterError('some partitions have not acknowledged a record', this.#watcher.partitions())
+  /** Returns why the cluster is not healthy, given that the last fault has ended at `sinceMs`. */
+  #obstacle(sinceMs: Millis): string | undefined {
+    if (!this.#watcher.isHealthy()) return 'some replicas are still out of sync'
+    return this.#jobs.map((job) => job.obstacle?.(sinceMs)).find((obstacle) => obstacle !== undefined)
   }
 
   #client(bootstrap = this.#options.brokers): Cluster {
@@ -477,14 +339,13 @@ export class ChaosRun {
     return client
   }
 
-  /** Returns whether the condition was met in time. An interrupted run waits only if `mustWait`. */
-  async #until(condition: () => boolean, timeoutMs: Millis, mustWait = false): Promise<boolean> {
+  /** Waits until the cluster is healthy. Returns the remaining obstacle after the timeout or the signal. */
+  async #untilHealthy(sinceMs: Millis, signal?: AbortSignal): Promise<string | undefined> {
     const { clock } = this.#deps.client
-    const deadline = clock.monotonic() + timeoutMs
-    while (!condition()) {
-      if (clock.monotonic() > deadline || (this.#signal.aborted && !mustWait)) return false
-      await delay(clock, this.#pace.recoveryPollMs)
+    const deadline = clock.monotonic() + this.#options.recoveryMs
+    for (; ; await delay(clock, this.#pace.recoveryPollMs)) {
+      const obstacle = this.#obstacle(sinceMs)
+      if (obstacle === undefined || clock.monotonic() > deadline || signal?.aborted === true) return obstacle
     }
-    return true
   }
 }

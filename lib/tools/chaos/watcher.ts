@@ -6,10 +6,11 @@ import { Connection } from '../../client/connection.ts'
 import type { Address } from '../../common/address.ts'
 import type { ClientDeps } from '../../client/deps.ts'
 import { errorName } from '../../common/errors.ts'
-import type { LeaderEpoch, Millis, NodeId, Offset } from '../../common/ids.ts'
+import type { Epoch, LeaderEpoch, Millis, NodeId, Offset } from '../../common/ids.ts'
 import { zeroUuid } from '../../common/ids.ts'
 import { listOffsets } from '../../protocol/schemas/02-list-offsets.ts'
 import { metadata } from '../../protocol/schemas/03-metadata.ts'
+import { describeQuorum } from '../../protocol/schemas/55-describe-quorum.ts'
 import { latestTimestamp } from '../../client/admin/offsets.ts'
 import { answerTimeoutMs } from './clients.ts'
 import { readFromFollower } from './follower-read.ts'
@@ -29,6 +30,9 @@ export interface PartitionView {
   readonly leader: NodeId
   readonly epoch: LeaderEpoch
   readonly isr: readonly NodeId[]
+  readonly replicas: readonly NodeId[]
+  /** The size of a full ISR. It follows a reassignment, but excludes new replicas that have never been in sync. */
+  readonly fullSize: number
 }
 
 /** The metadata of one broker. */
@@ -42,22 +46,28 @@ interface BrokerView {
 export class Watcher {
   readonly #brokers: readonly WatchedBroker[]
   readonly #topic: string
+  readonly #replicas: number
   readonly #recorder: Recorder
   readonly #deps: ClientDeps
   readonly #monitoring: ObservationRates & RunPace
   readonly #views = new Map<NodeId, BrokerView>()
   readonly #ends = new Map<number, Offset>()
   readonly #stopped = new AbortController()
+  #quorumEpoch: Epoch = -1
 
   constructor(
-    brokers: readonly WatchedBroker[],
-    topic: string,
+    {
+      brokers,
+      topic,
+      replicas,
+    }: { readonly brokers: readonly WatchedBroker[]; readonly topic: string; readonly replicas: number },
     recorder: Recorder,
     deps: ClientDeps,
     monitoring: ObservationRates & RunPace,
   ) {
     this.#brokers = brokers
     this.#topic = topic
+    this.#replicas = replicas
     this.#recorder = recorder
     this.#deps = deps
     this.#monitoring = monitoring
@@ -65,7 +75,14 @@ export class Watcher {
 
   /** Polls until `stop` is called. */
   async run(): Promise<void> {
-    await Promise.all(this.#brokers.map((broker) => this.#watch(broker)))
+    const { pollMs, quorumPollMs } = this.#monitoring
+    // A broker forwards DescribeQuorum, which would hold up the other requests of its connection during a fault.
+    await Promise.all(
+      this.#brokers.flatMap((broker) => [
+        this.#watch(broker, pollMs, (connection) => this.#poll(broker.id, connection)),
+        ...(quorumPollMs === undefined ? [] : [this.#watch(broker, quorumPollMs, this.#pollQuorum.bind(this))]),
+      ]),
+    )
   }
 
   stop(): void {
@@ -93,16 +110,22 @@ export class Watcher {
     })
   }
 
-  /** Whether every broker responds, and reports a leader and `replicas` in-sync replicas for each partition. */
-  isHealthy(replicas: number): boolean {
+  /** Whether every broker responds, and reports a leader and a full ISR for each partition. */
+  isHealthy(): boolean {
     const answering = this.answering()
     return this.#brokers.every(({ id }) => {
       const partitions = answering.includes(id) ? (this.#views.get(id)?.partitions ?? []) : []
-      return partitions.length > 0 && partitions.every(({ leader, isr }) => leader >= 0 && isr.length >= replicas)
+      return (
+        partitions.length > 0 && partitions.every(({ leader, isr, fullSize }) => leader >= 0 && isr.length >= fullSize)
+      )
     })
   }
 
-  async #watch(broker: WatchedBroker): Promise<void> {
+  async #watch(
+    broker: WatchedBroker,
+    intervalMs: Millis,
+    poll: (connection: Connection) => Promise<void>,
+  ): Promise<void> {
     const options = {
       clientId: 'samsa-chaos',
       clientVersion: '0',
@@ -113,8 +136,8 @@ export class Watcher {
       try {
         const connection = await Connection.open(broker, this.#deps, options, this.#stopped.signal)
         while (!this.#stopped.signal.aborted) {
-          await this.#poll(broker.id, connection)
-          await delay(this.#deps.clock, this.#monitoring.pollMs)
+          await poll(connection)
+          await delay(this.#deps.clock, intervalMs)
         }
         connection.close()
       } catch {
@@ -124,30 +147,30 @@ export class Watcher {
     }
   }
 
+  async #pollQuorum(connection: Connection): Promise<void> {
+    const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
+    const quorum = (await connection.request(describeQuorum, { topics })).topics[0]?.partitions[0]
+    if (quorum?.errorCode !== 0 || quorum.leaderEpoch <= this.#quorumEpoch) return
+    this.#quorumEpoch = quorum.leaderEpoch
+    this.#recorder.add({ e: 'controller', t: this.#recorder.now(), leader: quorum.leaderId, epoch: quorum.leaderEpoch })
+  }
+
   async #poll(id: NodeId, connection: Connection): Promise<void> {
     const topics = [{ name: this.#topic, topicId: zeroUuid }]
     const response = await connection.request(metadata, { topics, allowAutoTopicCreation: false })
     const topic = response.topics.find(({ name }) => name === this.#topic)
     if (topic === undefined || topic.errorCode !== 0) return
-    const partitions = topic.partitions
-      .map(({ partitionIndex, leaderId, leaderEpoch, isrNodes }) => ({
-        index: partitionIndex,
-        leader: leaderId,
-        epoch: leaderEpoch,
-        isr: isrNodes,
-      }))
-      .sort((a, b) => a.index - b.index)
     const before = this.#views.get(id)?.partitions ?? []
-    for (const { index, leader, epoch, isr } of partitions) {
-      const previous = before[index]
-      if (
-        previous !== undefined &&
-        previous.leader === leader &&
-        previous.epoch === epoch &&
-        String(previous.isr) === String(isr)
-      )
-        continue
-      this.#recorder.add({ e: 'view', t: this.#recorder.now(), broker: id, partition: index, leader, epoch, isr })
+    const partitions = topic.partitions
+      .map(({ partitionIndex: index, leaderId: leader, leaderEpoch: epoch, isrNodes: isr, replicaNodes: replicas }) => {
+        const fullSize = Math.min(replicas.length, Math.max(before[index]?.fullSize ?? this.#replicas, isr.length))
+        return { index, leader, epoch, isr, replicas, fullSize }
+      })
+      .sort((a, b) => a.index - b.index)
+    for (const [partition, view] of partitions.entries()) {
+      const { leader, epoch, isr, replicas } = view
+      if (JSON.stringify(before[partition]) !== JSON.stringify(view))
+        this.#recorder.add({ e: 'view', t: this.#recorder.now(), broker: id, partition, leader, epoch, isr, replicas })
     }
     this.#views.set(id, { at: this.#recorder.now(), partitions })
     await this.#pollEndOffsets(

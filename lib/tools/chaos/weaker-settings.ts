@@ -1,19 +1,20 @@
 /** Compares the settings that a run tests with the settings that the cluster's applications get. */
+import { describeConfigs } from '../../client/admin/configs.ts'
 import { newTopicDefaults } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { plural } from '../../common/quantities.ts'
 import { describeDurability, durabilityOf, isWeaker } from './core/durability.ts'
-import { type RunOptions, topicConfigsOf } from './run.ts'
+import { type ClusterSettings, type RunOptions, topicConfigsOf } from './run.ts'
 import { topicDurabilities } from './topic-durability.ts'
 
 /** Failed runs leave such topics behind. */
 const topicOfRun = /^chaos-\d+-/
 
-/** Returns whether the run's topic allows unclean elections, and warnings about weaker topics. Throws KafkaError. */
-export async function compareSettings(
-  cluster: Cluster,
-  options: RunOptions,
-): Promise<{ readonly isUnclean: boolean; readonly warnings: readonly string[] }> {
+/**
+ * Returns whether the run's topic allows unclean elections, the session timeout, and warnings about weaker topics.
+ * Throws KafkaError.
+ */
+export async function compareSettings(cluster: Cluster, options: RunOptions): Promise<ClusterSettings> {
   const timeoutMs = options.recoveryMs
   const defaults = await newTopicDefaults(cluster, options.topic, timeoutMs)
   const own = Object.entries(topicConfigsOf(options)).map(([name, value]) => ({ name, value }))
@@ -31,5 +32,7 @@ export async function compareSettings(
       `Topic "${first.name}" has weaker settings than this run tested: ${describeDurability(first)}.${more}`,
     )
   }
-  return { isUnclean: tested.isUnclean === true, warnings }
+  const broker = { type: 'broker', name: String(options.brokers[0]?.id) } as const
+  const [session] = await describeConfigs(cluster, broker, timeoutMs, ['broker.session.timeout.ms'])
+  return { isUnclean: tested.isUnclean === true, warnings, sessionTimeoutMs: session && Number(session.value) }
 }

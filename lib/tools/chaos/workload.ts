@@ -10,16 +10,16 @@ import type { Millis } from '../../common/ids.ts'
 import type { Clock, Timer } from '../../common/deps.ts'
 import { answerTimeoutMs } from './clients.ts'
 import { encodeValue } from './core/record-value.ts'
+import type { Job, JobContext } from './job.ts'
 import type { Recorder } from './recorder.ts'
-import type { RunPace } from './pace.ts'
+import { delay } from '../../io/delay.ts'
 
-/** The topic and the rate of the workload. */
-export interface WorkloadOptions {
-  readonly topic: string
-  readonly partitions: number
+export const producers = 2
+
+/** The settings of the producers. */
+interface WorkloadOptions {
   /** Records per second over all producers and partitions. */
   readonly rate: number
-  readonly pace: RunPace
   /** With 1, the producers wait only for the leader, and are not idempotent. */
   readonly acks: 1 | -1
   /** Whether the first producer times out early, so that it retries batches that the leader has already stored. */
@@ -55,19 +55,31 @@ interface Lane {
 }
 
 /** The producers of one run. */
-export class Workload {
-  readonly #options: WorkloadOptions
+export class Workload implements Job {
+  readonly #options: WorkloadOptions & JobContext
   readonly #recorder: Recorder
   readonly #clock: Clock
   readonly #lanes: readonly Lane[]
   #timer: Timer | undefined
-  #tickedAt: Millis = 0
-  #stopped = false
+  #tickedAt: Millis
 
-  constructor(clusters: readonly Cluster[], options: WorkloadOptions, recorder: Recorder, clock: Clock) {
+  /** Starts sending. */
+  static async start(options: WorkloadOptions, context: JobContext): Promise<Workload> {
+    const clusters = Array.from({ length: producers }, () => context.newClient())
+    // Some brokers may not know the new topic yet.
+    for (const cluster of clusters)
+      await cluster.retry(
+        context.recoveryMs,
+        () => cluster.topic(context.topic),
+        () => true,
+      )
+    return new Workload(clusters, { ...context, ...options })
+  }
+
+  private constructor(clusters: readonly Cluster[], options: WorkloadOptions & JobContext) {
     this.#options = options
-    this.#recorder = recorder
-    this.#clock = clock
+    this.#recorder = options.recorder
+    this.#clock = options.clock
     this.#lanes = clusters.flatMap((cluster, producer) => {
       const requestTimeoutMs = options.provokesRetries && producer === 0 ? earlyTimeoutMs : answerTimeoutMs
       const settings = {
@@ -89,28 +101,30 @@ export class Workload {
         lastAckAt: -Infinity,
       }))
     })
-  }
-
-  /** The number of records in flight. */
-  get unanswered(): number {
-    return this.#lanes.reduce((sum, { unanswered }) => sum + unanswered, 0)
-  }
-
-  /** Starts sending. The clients must already have the topic's metadata. */
-  start(): void {
     this.#tickedAt = this.#clock.monotonic()
     this.#tick()
   }
 
-  /** Stops sending. The outcomes of records in flight are still recorded. */
-  stop(): void {
-    this.#stopped = true
-    this.#timer?.cancel()
+  obstacle(sinceMs: Millis): string | undefined {
+    const hasWritten = this.#lanes.every(({ lastAckAt }) => lastAckAt > sinceMs)
+    return hasWritten ? undefined : 'some partitions have not acknowledged a record'
   }
 
-  /** Whether every producer has had an acknowledgement from every partition since `sinceMs` of the run. */
-  wroteEverywhereSince(sinceMs: Millis): boolean {
-    return this.#lanes.every(({ lastAckAt }) => lastAckAt > sinceMs)
+  async drain(): Promise<void> {
+    this.stop()
+    const inFlight = (): number => this.#lanes.reduce((sum, { unanswered }) => sum + unanswered, 0)
+    const deadline = this.#clock.monotonic() + this.#options.recoveryMs
+    while (inFlight() > 0 && this.#clock.monotonic() <= deadline)
+      await delay(this.#clock, this.#options.pace.recoveryPollMs)
+    this.#recorder.flush(true)
+    if (inFlight() === 0) return
+    this.#recorder.add({ e: 'unsettled', t: this.#recorder.now() })
+    throw new Error(`${inFlight()} records still have no outcome`)
+  }
+
+  /** Stops sending. The outcomes of records in flight are still recorded. */
+  stop(): void {
+    this.#timer?.cancel()
   }
 
   #tick(): void {
@@ -124,7 +138,7 @@ export class Workload {
       for (; lane.credit >= 1; lane.credit--) if (lane.unanswered < maxInFlight) this.#send(lane)
     }
     this.#recorder.flush()
-    if (!this.#stopped) this.#timer = this.#clock.after(pace.writeDelayMs(), () => this.#tick())
+    this.#timer = this.#clock.after(pace.writeDelayMs(), () => this.#tick())
   }
 
   #send(lane: Lane): void {

@@ -3,7 +3,7 @@ import { systemRandom } from '../../common/system-deps.ts'
 import { describeDurability } from '../chaos/core/durability.ts'
 import { type WorkloadKind, workloadKinds } from '../chaos/core/events.ts'
 import { runDefaults } from '../chaos/core/schedule.ts'
-import { gapsOf, otherProblems, worstText } from '../chaos/core/verdict-summary.ts'
+import { effectsText } from '../chaos/core/verdict.ts'
 import { ChaosRun, type RunOptions } from '../chaos/run.ts'
 import { faultsOfNode, type Scenario } from '../chaos/scenario.ts'
 import { compareSettings } from '../chaos/weaker-settings.ts'
@@ -20,9 +20,10 @@ interface CheckOptions {
   readonly partitions?: number
   readonly replicas?: number
   readonly config?: Settings
+  readonly allowNoEffect?: boolean
 }
 
-/** Runs the load and the checker around `play`. Throws the verdict if the run fails. */
+/** Runs the load and the checker around `play`. Throws the verdict unless the run passes. */
 export async function check(nodes: TestNodes, play: (topic: string) => unknown, given: CheckOptions) {
   if (typeof play !== 'function') throw usageFailure('the first argument of check() must be a function.')
   const options = runOptions(nodes, given)
@@ -41,16 +42,20 @@ export async function check(nodes: TestNodes, play: (topic: string) => unknown, 
   }
   const run = new ChaosRun({ ...options, comparison, scenario }, runDeps(nodes), new AbortController().signal)
   const verdict = await run.run()
-  const { passed, begun, worst, records, faults } = verdict
-  if (!passed || begun === undefined) {
-    const lines = [worstText(verdict), worst?.anomaly.what, ...otherProblems(verdict)]
-    throw new Error(lines.filter(Boolean).join('\n'), { cause })
+  const { result, reasons, warnings, begun, records, faults, effects } = verdict
+  if (result !== 'passed' || begun === undefined) {
+    const advice =
+      effects.faults.length === 0 && !options.allowsNoEffect ? '\nFor a deliberate baseline, set allowNoEffect.' : ''
+    const text = reasons.join('\n')
+    const message = result === 'failed' ? text : `The check is inconclusive. ${text}${advice}`
+    throw Object.assign(new Error(message, { cause }), { result })
   }
   return {
     records: records.acknowledged,
     faults: faults.map(({ what }) => what),
     tested: `acks=${begun.acks ?? 'all'}, ${describeDurability(begun)}`,
-    warnings: gapsOf(verdict),
+    effects: effectsText(verdict),
+    warnings,
   }
 }
 
@@ -67,16 +72,17 @@ function observer(nodes: TestNodes): Scenario['observe'] {
 }
 
 function runOptions({ ids, brokers }: TestNodes, given: CheckOptions): RunOptions {
-  const { workload = 'records', acks = 'all', config = {}, ...counts } = given
+  const { workload = 'records', acks = 'all', config = {}, allowNoEffect = false, ...counts } = given
   const { rate = 200, partitions = 3, replicas = Math.min(3, ids.length), ...others } = counts
   const [unknown] = Object.keys(others)
   if (unknown !== undefined)
     throw usageFailure(
       `check() has no option "${unknown}".`,
-      'Its options are workload, acks, rate, partitions, replicas and config.',
+      'Its options are workload, acks, rate, partitions, replicas, config and allowNoEffect.',
     )
   if (!workloadKinds.includes(workload)) throw usageFailure(`"${workload}" is not a workload.`)
   if (![1, 'all'].includes(acks)) throw usageFailure(`acks is ${JSON.stringify(acks)}, but must be 1 or "all".`)
+  if (typeof allowNoEffect !== 'boolean') throw usageFailure('allowNoEffect must be true or false.')
   for (const [name, value] of Object.entries({ rate, partitions, replicas }))
     if (!Number.isInteger(value) || value < 1)
       throw usageFailure(`${name} is ${value}, but must be a whole number of at least 1.`)
@@ -96,5 +102,6 @@ function runOptions({ ids, brokers }: TestNodes, given: CheckOptions): RunOption
     acks: acks === 1 ? 1 : undefined,
     topicConfigs: Object.fromEntries(Object.entries(config).map(([key, value]) => [key, String(value)])),
     recoveryMs: runDefaults.recovery * 1000,
+    allowsNoEffect: allowNoEffect,
   }
 }

@@ -213,6 +213,8 @@ export interface CheckOptions {
   readonly replicas?: number
   /** Configs of the topic, such as `{ 'min.insync.replicas': 1 }`. */
   readonly config?: Readonly<Record<string, string | number | boolean>>
+  /** Passes even if no fault has an effect, for a deliberate baseline. */
+  readonly allowNoEffect?: boolean
 }
 
 /** The scope of a check that has passed. */
@@ -221,6 +223,8 @@ export interface CheckResult {
   readonly records: number
   /** The descriptions of the observed faults. */
   readonly faults: readonly string[]
+  /** A sentence with the effects of the faults, such as leader changes and elections. */
+  readonly effects: string
   /** The tested acks and replication settings. */
   readonly tested: string
   /** The gaps of the check, such as topics with weaker settings. */
@@ -281,7 +285,8 @@ export interface Cluster extends AsyncDisposable {
   verify(options: VerifyOptions, start: StartWorker): Promise<void>
   /**
    * Writes and reads a new topic while `scenario` injects faults, like `samsa chaos run -- COMMAND`. Then undoes all
-   * faults, and throws if there was an anomaly, such as a lost record, or if the scenario has thrown.
+   * faults. Throws an error whose `result` is `failed` after an anomaly, a crash or an error of the scenario, and
+   * `inconclusive` if no fault had an effect.
    */
   check(scenario: (topic: string) => unknown, options?: CheckOptions): Promise<CheckResult>
   /** Takes a snapshot for `createCluster({ from })`. The cluster keeps running. */

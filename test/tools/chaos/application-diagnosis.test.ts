@@ -109,6 +109,15 @@ const cases: Readonly<Record<string, readonly [ApplicationVerdict, string | read
     new History({ out: [] }).send(0).store(0).restart().store(0).end(),
     'not-idempotent-write',
   ],
+  'a transactional application stops at a node fault': [
+    inTransactions().write([1], transactional).killNode().end('stuck'),
+    ['client-blocked', 'blocked'],
+  ],
+  'it stops long before that fault': [inTransactions().killNode().end('stuck'), ['blocked']],
+  'an application without transactions stops at a node fault': [
+    begun().write([1]).killNode().end('stuck'),
+    ['blocked'],
+  ],
   'the application keeps exiting': [
     begun().process('ended').start().process('ended').start().end('stuck'),
     'keeps-exiting',

@@ -61,6 +61,7 @@ export function goodWorld(seed: number): World {
     minInsyncReplicas: 2,
     nodes: [1, 2, 3],
     wallClock: 1,
+    allowsNoEffect: true,
   })
   for (let step = 0; step < 200; step++) {
     world.now += random.between(1, 20)

@@ -97,4 +97,4 @@ const verdict = await chaos.run()
 clearInterval(alive)
 history.end()
 console.log(JSON.stringify(verdict, null, 2))
-process.exitCode = verdict.passed ? 0 : 1
+process.exitCode = verdict.result === 'passed' ? 0 : 1

@@ -138,9 +138,9 @@ ${firstProgram('docs/test/temporary-clusters.md', '## Inject faults')}`,
     configs: {},
     before: ['samsa up'],
     instead: {
-      'samsa chaos run --seconds 300 --seed 7': 'samsa chaos run --seconds 3 --seed 7 --rate 100',
+      'samsa chaos run --seconds 300 --seed 7': 'samsa chaos run --seconds 3 --seed 7 --rate 100 --allow-no-effect',
       'samsa chaos run --hold 15s --max-outage 5s':
-        'samsa chaos run --hold 1s --max-outage 30s --seconds 3 --seed 7 --rate 100 && ! grep kill-all "$(ls -t .samsa/chaos/*.jsonl | head -1)"',
+        'samsa chaos run --hold 1s --max-outage 30s --seconds 3 --seed 7 --rate 100 --allow-no-effect && ! grep kill-all "$(ls -t .samsa/chaos/*.jsonl | head -1)"',
       'samsa chaos check .samsa/chaos/FILE': 'samsa chaos check "$(ls .samsa/chaos/*.jsonl | head -1)"',
     },
     omitted: {

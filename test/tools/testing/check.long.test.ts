@@ -16,6 +16,7 @@ t.test('groups survive the loss of a coordinator and a controller', async (t) =>
   assertMatch(t, faults.join(), /^node \d is down/)
   assertMatch(t, result, {
     records: between(1, Infinity),
+    effects: /had an effect: .* 1 replica restart\.$/,
     tested: 'acks=all, 3 replicas, min.insync.replicas=2',
     warnings: [],
   })
@@ -31,6 +32,18 @@ t.test('reports lost records with their fault, and the error of a scenario', asy
       /^Worst anomaly: lost, after fault 1 at .*: node \d: .*\npartition 0: .*\nThe scenario failed: no invoice\.$/,
   })
   await assertRejects(t, cluster.check(scenario, { ack: 1 }), { message: /has no option "ack"/ })
+})
+
+t.test('a function that injects no fault is inconclusive, unless it is a deliberate baseline', async (t) => {
+  await assertRejects(
+    t,
+    cluster.check(() => {}),
+    { result: 'inconclusive', message: /^The check is inconclusive. No fault was observed.\n/ },
+  )
+  assertMatch(t, await cluster.check(() => {}, { allowNoEffect: true }), {
+    faults: [],
+    warnings: ['No fault was observed.'],
+  })
 })
 
 t.test("kafkaTiming sets Kafka's timeouts, unless the test sets its own", async (t) => {

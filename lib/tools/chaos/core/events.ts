@@ -2,7 +2,7 @@
  * The events of a run's history, one per line as JSON. Consecutive records share an event, so that a history of a
  * million records stays readable. Times are milliseconds since the start of the run.
  */
-import type { LeaderEpoch, Millis, NodeId, Offset, Timestamp } from '../../../common/ids.ts'
+import type { Epoch, LeaderEpoch, Millis, NodeId, Offset, Timestamp } from '../../../common/ids.ts'
 import { integerFrom, isNumber, isText, isTruth, listOf, parseShaped, type Shape } from './event-shape.ts'
 import { type MixedEvent, mixedShapes } from './mixed/events.ts'
 import { type AdminEvent, adminShape } from './admin/operations.ts'
@@ -32,6 +32,10 @@ export interface BegunEvent {
   readonly isUnclean?: boolean
   /** The ways in which the cluster's own settings are weaker. */
   readonly warnings?: readonly string[]
+  /** The time after which the cluster reacts to a silent broker. Absent in the histories of earlier releases. */
+  readonly sessionTimeoutMs?: Millis | undefined
+  /** Set for a deliberate baseline, which can pass although no fault has had an effect. */
+  readonly allowsNoEffect?: boolean
 }
 
 /** The workloads of a run. All of them include the plain records of the first. */
@@ -165,6 +169,26 @@ export interface ViewEvent {
   readonly leader: NodeId
   readonly epoch: LeaderEpoch
   readonly isr: readonly NodeId[]
+  /** Absent in the histories of earlier releases. */
+  readonly replicas?: readonly NodeId[]
+}
+
+/** The metadata quorum has a leader in a newer epoch. The first such event names the controller at the start. */
+export interface ControllerEvent {
+  readonly e: 'controller'
+  readonly t: Millis
+  readonly leader: NodeId
+  readonly epoch: Epoch
+}
+
+/** A node has ended with a fatal error or an abort, at some time before this event. */
+export interface CrashEvent {
+  readonly e: 'crash'
+  readonly t: Millis
+  readonly node: NodeId
+  readonly reason: string
+  /** The node has lost its disk, which a scenario may cause on purpose. */
+  readonly isDiskFault: boolean
 }
 
 /** A fault was injected. */
@@ -202,6 +226,8 @@ export interface EndedEvent {
   readonly reason: 'complete' | 'interrupted'
   /** All nodes are running, all replicas are in sync, and all partitions are writable. */
   readonly recovered: boolean
+  /** Whether the high watermarks had reached the log ends before the final read. Earlier releases did not wait. */
+  readonly isSettled?: boolean
   /** The number of faults that could not be injected. */
   readonly missedFaults: number
   /** The number of unexpected node exits. */
@@ -227,6 +253,8 @@ export type ChaosEvent =
   | UnsettledEvent
   | MarkEvent
   | ViewEvent
+  | ControllerEvent
+  | CrashEvent
   | FaultEvent
   | HealedEvent
   | TroubleEvent
@@ -307,6 +335,7 @@ const shapes: Readonly<Record<ChaosEvent['e'], Shape>> = {
     isPeer: (value) => value === undefined || isTruth(value),
     warnings: (value) => value === undefined || listOf(isText)(value),
     maxOutageMs: (value) => value === undefined || isNumber(value),
+    sessionTimeoutMs: (value) => value === undefined || isNumber(value),
   },
   sent: records,
   acked: { ...records, offset: integerFrom(-1) },
@@ -336,7 +365,17 @@ const shapes: Readonly<Record<ChaosEvent['e'], Shape>> = {
   stagesRead: { t: isNumber },
   unsettled: { t: isNumber },
   mark: { t: isNumber, asked: isNumber, broker: isNumber, partition, epoch: isNumber, highWatermark: integerFrom(-1) },
-  view: { t: isNumber, broker: isNumber, partition, leader: isNumber, epoch: isNumber, isr: listOf(isNumber) },
+  view: {
+    t: isNumber,
+    broker: isNumber,
+    partition,
+    leader: isNumber,
+    epoch: isNumber,
+    isr: listOf(isNumber),
+    replicas: (value) => value === undefined || listOf(isNumber)(value),
+  },
+  controller: { t: isNumber, leader: isNumber, epoch: isNumber },
+  crash: { t: isNumber, node: isNumber, reason: isText, isDiskFault: isTruth },
   ...faultShapes,
   ...mixedShapes,
   ...groupShapes,

@@ -4,10 +4,13 @@
  */
 import type { Millis, Offset } from '../../../common/ids.ts'
 import { type Anomaly, type Finding, Findings, samsaOnlyAnomalies, worstFirst } from './anomaly.ts'
-import { Downtime, type FaultReport } from './downtime.ts'
+import { plural } from '../../../common/quantities.ts'
+import { Downtime } from './downtime.ts'
+import { EffectFinder } from './effects.ts'
 import {
   type BegunEvent,
   type ChaosEvent,
+  type CrashEvent,
   type EndedEvent,
   type FaultEvent,
   finalReader,
@@ -21,20 +24,12 @@ import { TransactionChecker, type TransactionCounts } from './transaction-checke
 import { checkAdministration } from './admin/linearizability.ts'
 import { type AdminOperation, changedResources, describeOperation } from './admin/operations.ts'
 import { GroupChecker } from './group-checker.ts'
+import { type Evidence, type Judgement, judgeRun } from './verdict.ts'
 
-/** The result of a run. */
-export interface Verdict {
-  /**
-   * Whether the run passed: there was no anomaly, the cluster recovered, all faults were injected, no node exited
-   * unexpectedly, and the history is complete.
-   */
-  readonly passed: boolean
-  readonly begun: BegunEvent | undefined
+/** The result of a run, with its evidence and its statistics. */
+export interface Verdict extends Judgement, Evidence {
+  /** The anomalies, of which there may be fewer than `anomalyCount`. */
   readonly anomalies: readonly Anomaly[]
-  /** The number of anomalies, which may exceed the length of `anomalies`. */
-  readonly anomalyCount: number
-  /** The worst anomaly, and the fault that preceded it. */
-  readonly worst: { readonly anomaly: Anomaly; readonly fault: FaultEvent | undefined } | undefined
   readonly offsetCommits: number
   readonly adminCalls: number
   /** The kinds of resources that admin calls have changed. */
@@ -43,10 +38,7 @@ export interface Verdict {
   readonly transactions: TransactionCounts
   /** The statistics of the mixed workload, which are empty for other workloads. */
   readonly mixed: MixedReport
-  readonly faults: readonly FaultReport[]
   readonly longestMs: Millis
-  /** The last event; undefined if the run was killed and its history is incomplete. */
-  readonly ended: EndedEvent | undefined
   readonly lastMs: Millis
 }
 
@@ -73,6 +65,10 @@ export class HistoryChecker {
   /** The faults other than accompanying ones, by id, with the lines at which they began and were healed. */
   readonly #faults = new Map<number, { readonly fault: FaultEvent; readonly from: number; to: number }>()
   readonly #downtime = new Downtime()
+  readonly #effects = new EffectFinder()
+  readonly #crashes: CrashEvent[] = []
+  readonly #undecided: string[] = []
+  readonly #replicationFactors = new Map<number, number>()
   readonly #counts = { sent: 0, acknowledged: 0, unknown: 0, refused: 0, read: 0, kept: 0 }
   readonly #mixed: MixedReport = { total: null, windows: [], catchUps: [] }
   /** The line of each admin call. */
@@ -100,6 +96,7 @@ export class HistoryChecker {
   /** Checks an event. `line` is its line number in the history, counted from 1. */
   add(event: ChaosEvent, line: number): void {
     this.#downtime.add(event)
+    this.#effects.add(event)
     this.#checkOutage(event, line)
     if (event.e !== 'begun') this.#lastMs = Math.max(this.#lastMs, event.t)
     switch (event.e) {
@@ -136,6 +133,7 @@ export class HistoryChecker {
       case 'mark':
         return this.#partition(event.partition).mark(event, line)
       case 'view':
+        if (event.replicas !== undefined) this.#replicationFactors.set(event.partition, event.replicas.length)
         return this.#partition(event.partition).view(event, line)
       case 'ended':
         return this.#finish(event, line)
@@ -157,6 +155,9 @@ export class HistoryChecker {
       case 'fault':
       case 'healed':
         return this.#addFault(event, line)
+      case 'crash':
+        return void this.#crashes.push(event)
+      case 'controller':
       case 'trouble':
         return
     }
@@ -172,34 +173,30 @@ export class HistoryChecker {
 
   /** Returns the verdict on the events so far. */
   verdict(): Verdict {
-    const ended = this.#ended
-    const isComplete =
-      this.#begun !== undefined &&
-      ended !== undefined &&
-      ended.recovered &&
-      ended.missedFaults === 0 &&
-      ended.scenarioFailure === undefined &&
-      ended.crashes === 0
     const [worst] = worstFirst(this.#findings.all())
-    return {
-      passed:
-        isComplete &&
-        ended.ends.length === this.#begun?.partitions &&
-        ended.ends.every((end) => end !== null) &&
-        this.#findings.count === 0,
+    const faults = this.#downtime.faults()
+    const evidence: Evidence = {
       begun: this.#begun,
-      anomalies: this.#findings.all(),
+      ended: this.#ended,
       anomalyCount: this.#findings.count,
       worst: worst && { anomaly: worst, fault: this.#faultBefore(worst) },
+      faults,
+      effects: this.#effects.effectsOf(faults, this.#begun?.nodes ?? []),
+      crashes: this.#crashes,
+      undecided: this.#undecided,
+      replicationFactors: [...this.#replicationFactors.values()],
+    }
+    return {
+      ...evidence,
+      ...judgeRun(evidence),
+      anomalies: this.#findings.all(),
       offsetCommits: this.#groups.commits,
       adminCalls: this.#calls.size,
       adminResources: changedResources([...this.#calls.keys()]),
       records: { ...this.#counts },
       transactions: this.#transactions.counts,
       mixed: this.#mixed,
-      faults: this.#downtime.faults(),
       longestMs: this.#downtime.longestMs,
-      ended,
       lastMs: this.#lastMs,
     }
   }
@@ -220,12 +217,26 @@ export class HistoryChecker {
 
   #finish(event: EndedEvent, line: number): void {
     this.#ended = event
-    for (const [partition, end] of event.ends.entries())
-      if (end !== null) this.#counts.kept += this.#partition(partition).finish(end[0], end[1], line)
+    const mayLag = this.#begun?.acks === 1 && event.isSettled !== true
+    let unread = 0
+    for (const [partition, range] of event.ends.entries()) {
+      if (range === null) continue
+      const [start, end] = range
+      if (mayLag) unread += this.#partition(partition).forgetAcknowledgedFrom(end)
+      this.#counts.kept += this.#partition(partition).finish(start, end, line)
+    }
+    if (unread > 0)
+      this.#undecided.push(
+        `The final read did not wait for the high watermarks, so ${plural(unread, 'acknowledged record')} beyond them may be lost or stored.`,
+      )
     for (const { kind, operation } of checkAdministration([...this.#calls.keys()])) {
       const text = `${kind}: ${describeOperation(operation)}`
       const anomaly = { kind: 'admin', topic: operation.name, partition: -1, offset: -1, text } as const
-      this.#addAnomaly(anomaly, this.#calls.get(operation) ?? line)
+      if (kind !== 'undecided') this.#addAnomaly(anomaly, this.#calls.get(operation) ?? line)
+      else
+        this.#undecided.push(
+          `Too many admin calls on "${operation.name}" overlap to decide whether they are linearizable.`,
+        )
     }
   }
 

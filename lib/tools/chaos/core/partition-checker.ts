@@ -188,6 +188,20 @@ export class PartitionChecker {
     this.#mayGrow = true
   }
 
+  /** Excludes the records that were acknowledged at or after an offset from the checks, and returns their number. */
+  forgetAcknowledgedFrom(offset: Offset): number {
+    let count = 0
+    for (const { acked } of this.#tracks.values())
+      for (let seq = 0; seq < acked.length; seq++) {
+        if (acked.get(seq) < offset) continue
+        acked.set(seq, -2)
+        count++
+      }
+    // The high watermark may have passed that offset during the final read.
+    if (count > 0) this.#highestVisible = { offset: 0, line: 0 }
+    return count
+  }
+
   /** Runs the checks that need the complete history. Returns the number of records. */
   finish(start: Offset, end: Offset, line: number): number {
     if (this.#highestVisible.offset > end) {

@@ -20,6 +20,15 @@ export function isOfApplication(kind: FaultKind): boolean {
   return faultTable[kind].scope === 'application'
 }
 
+/** The default of `broker.session.timeout.ms`, for which the holds of the fault table are chosen. */
+const defaultSessionTimeoutMs: Millis = 2000
+
+/** Returns how much longer a fault must last to outlast this session timeout as often as it outlasts the default. */
+export function extraHoldMs(kind: FaultKind, sessionTimeoutMs = defaultSessionTimeoutMs): Millis {
+  const needsTimeout = ['pause', 'isolate', 'one-way', 'split', 'link'].includes(kind)
+  return needsTimeout ? Math.max(0, sessionTimeoutMs - defaultSessionTimeoutMs) : 0
+}
+
 /** The faults that `samsa chaos run` injects by default, and those that it injects only on request. */
 export const defaultRunKinds: readonly FaultKind[] = faultsIn('run').filter((kind) => !isDiskLoss(kind))
 export const diskLossKinds: readonly FaultKind[] = faultsIn('run').filter(isDiskLoss)

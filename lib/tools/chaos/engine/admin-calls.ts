@@ -13,7 +13,7 @@ import { describeConfigs } from '../../../protocol/schemas/32-describe-configs.t
 import { incrementalAlterConfigs } from '../../../protocol/schemas/44-incremental-alter-configs.ts'
 import type { AdminOperation } from '../core/admin/operations.ts'
 import type { WatchedBroker } from '../watcher.ts'
-import type { JobContext } from './job.ts'
+import type { JobContext } from '../job.ts'
 import { type ChangeResults, present, type SecurityResource } from './security-resources.ts'
 
 type Call = Pick<AdminOperation, 'resource' | 'name' | 'action' | 'value'>

@@ -7,9 +7,9 @@ import { createTopics, deleteTopics } from '../../../client/admin/topics.ts'
 import { ResponseError } from '../../../client/errors.ts'
 import type { Millis, NodeId } from '../../../common/ids.ts'
 import { delay } from '../../../io/delay.ts'
-import type { FaultEvent } from '../core/events.ts'
+import type { FaultEvent, HealedEvent } from '../core/events.ts'
 import { AdminCalls } from './admin-calls.ts'
-import type { Job, JobContext } from './job.ts'
+import type { Job, JobContext } from '../job.ts'
 import { type SecurityResource, securityResources } from './security-resources.ts'
 
 /** The interval of creations. They are skipped while the cluster is busy, where more load would cause timeouts. */
@@ -33,11 +33,15 @@ export class AdminJob implements Job {
   readonly #supported = new Set(securityResources)
   readonly #inFlight = new Set<{ readonly startedAt: Millis }>()
   #busyUntil: Millis = 0
-  hasStarted = false
+  #hasWritten = false
 
   constructor(context: JobContext) {
     this.#context = context
     this.#running = this.#run()
+  }
+
+  obstacle(): string | undefined {
+    return this.#hasWritten ? undefined : 'no admin call has succeeded'
   }
 
   get isBusy(): boolean {
@@ -49,9 +53,9 @@ export class AdminJob implements Job {
    * Writes through each affected broker alone, before that broker can notice the fault. If the other brokers received
    * the same change, their success could hide its loss. One more change goes to all brokers, even if they are busy.
    */
-  onFault({ nodes }: FaultEvent): void {
-    if (this.#active.size >= 2 * maxTopics) return
-    for (const { id } of this.#context.brokers) if (nodes.includes(id)) this.#startTest(id)
+  onFault(event: FaultEvent | HealedEvent): void {
+    if (event.e === 'healed' || this.#active.size >= 2 * maxTopics) return
+    for (const { id } of this.#context.brokers) if (event.nodes.includes(id)) this.#startTest(id)
     this.#startTest()
   }
 
@@ -113,7 +117,7 @@ export class AdminJob implements Job {
       this.#onBrokers((calls) => calls.create(name), writer),
       resource && this.#onBrokers((calls) => calls.set(resource, name), writer),
     ])
-    if (await this.#onBrokers((calls) => calls.setConfig(name), writer)) this.hasStarted = true
+    if (await this.#onBrokers((calls) => calls.setConfig(name), writer)) this.#hasWritten = true
     // A signal warns about more than ten listeners, so each topic derives its own.
     await delay(clock, lifetimeMs, AbortSignal.any([this.#stop.signal]))
     const startedAt = recorder.now()

@@ -12,7 +12,7 @@ import { delay } from '../../../io/delay.ts'
 import { offsetCommit } from '../../../protocol/schemas/08-offset-commit.ts'
 import { answerTimeoutMs } from '../clients.ts'
 import { readingOptions } from '../reader.ts'
-import type { Job, JobContext } from './job.ts'
+import type { Job, JobContext } from '../job.ts'
 
 type Protocol = 'classic' | 'consumer'
 
@@ -35,7 +35,7 @@ export class GroupJob implements Job {
   /** The offset after the last record that any member has received, by partition. */
   readonly #positions = new Map<number, Offset>()
   readonly #running: Promise<unknown>
-  hasStarted = false
+  #hasCommitted = false
 
   constructor(protocol: Protocol, context: JobContext) {
     this.#context = context
@@ -49,12 +49,16 @@ export class GroupJob implements Job {
     this.#running = Promise.all([...members, this.#repeat(() => this.#commitAll())])
   }
 
-  async finish(ends: readonly (Offset | undefined)[]): Promise<void> {
+  obstacle(): string | undefined {
+    return this.#hasCommitted ? undefined : 'no offset commit has succeeded'
+  }
+
+  async finish(ends: readonly (Offset | undefined)[], hasRecovered: boolean): Promise<void> {
     const { clock, recoveryMs, pace, recorder } = this.#context
     const deadline = clock.monotonic() + recoveryMs + consumerSessionMs
     while (ends.some((end = 0, partition) => (this.#positions.get(partition) ?? 0) < end)) {
       // A run that has already failed does not wait for its groups to catch up.
-      if (recorder.checker.anomalyCount > 0) break
+      if (!hasRecovered || recorder.checker.anomalyCount > 0) break
       if (clock.monotonic() > deadline) throw new Error(`group ${this.#group} has not received all records`)
       await delay(clock, pace.recoveryPollMs)
     }
@@ -149,7 +153,7 @@ export class GroupJob implements Job {
         maxVersion: 9, // Later versions need topic ids.
         errorOf: ({ topics }) => ({ code: topics[0]?.partitions.find(({ errorCode }) => errorCode)?.errorCode ?? 0 }),
       })
-      this.hasStarted = isAcknowledged = true
+      this.#hasCommitted = isAcknowledged = true
       return true
     } finally {
       for (const { partitionIndex: partition, committedOffset: offset } of partitions)

@@ -12,11 +12,13 @@ import type { Millis } from '../../../common/ids.ts'
 import { loadCodecs } from '../../../protocol/records/codecs.ts'
 import { describeLogDirs } from '../../../protocol/schemas/35-describe-log-dirs.ts'
 import { chaosClient } from '../clients.ts'
-import { type FaultEvent, finalReader, type HealedEvent } from '../core/events.ts'
+import type { FaultEvent, HealedEvent } from '../core/events.ts'
+import { stallMs } from '../core/mixed/progress.ts'
 import type { NodeUsage } from '../core/mixed/statistics.ts'
 import { temporaryTopics, tenants, topicConfigs, topicOf } from '../core/mixed/tenants.ts'
 import { SeededRandom } from '../core/seeded-random.ts'
 import { delay } from '../../../io/delay.ts'
+import type { Job } from '../job.ts'
 import type { WatchedBroker } from '../watcher.ts'
 import { startExpiry, startTemporaryTopics } from './admin-tasks.ts'
 import { startReplay, startTail, verifyTopic } from './consumers.ts'
@@ -64,7 +66,9 @@ interface Running {
 }
 
 /** The workload on one cluster. It can be restarted after it has stopped. */
-export class MixedWorkload {
+export class MixedWorkload implements Job {
+  /** The next fault could end a stall before it is detected. */
+  readonly patienceMs = 2 * stallMs
   readonly #options: MixedOptions
   readonly #deps: MixedDeps
   readonly #log: MixedLog
@@ -80,9 +84,8 @@ export class MixedWorkload {
     this.#records = new RecordSource(new SeededRandom(options.seed))
   }
 
-  /** Whether all replicas have caught up since the start or the last fault. */
-  get hasCaughtUp(): boolean {
-    return this.#running?.monitor.hasCaughtUp === true
+  obstacle(): string | undefined {
+    return this.#running?.monitor.hasCaughtUp ? undefined : 'the replicas have not caught up with the mixed workload'
   }
 
   /** Creates the long-lived topics. Throws ResponseError and ClientError. */
@@ -92,7 +95,7 @@ export class MixedWorkload {
     throwError(await createTopics(client, topics, this.#options.recoveryMs).finally(() => client.close()))
   }
 
-  /** Starts all tenants. `durationMs` determines the length of the time windows; the last one lasts until `stop`. */
+  /** Starts all tenants. `durationMs` determines the length of the time windows; the last one lasts until `drain`. */
   async start(durationMs: Millis): Promise<void> {
     const { brokers, scale, recoveryMs } = this.#options
     const session = new Session(brokers, this.#deps.client, this.#log, this.#options.maxOutageMs)
@@ -126,23 +129,22 @@ export class MixedWorkload {
       for (const ofTenant of this.#running?.producers ?? []) ofTenant.burst()
   }
 
-  /** Stops all tenants, and records the statistics. Returns whether the operations in flight have ended in time. */
-  async stop(): Promise<boolean> {
+  /** Stops all tenants, and records the statistics. */
+  async drain(): Promise<void> {
     assert(this.#running !== undefined, 'the workload was started')
     const { session } = this.#running
     session.isStopping = true
     const deadline = session.clock.monotonic() + this.#options.recoveryMs
     while (session.inFlight > 0 && session.clock.monotonic() < deadline) await delay(session.clock, 20)
     const { inFlight } = session
-    if (inFlight > 0) this.#log.trouble('recovery', `${inFlight} operations of the tenants still have no outcome`)
     session.endWindow()
     this.#log.add({ e: 'total', t: this.#log.now(), period: session.summarize() })
-    this.close()
-    return inFlight === 0
+    this.stop()
+    if (inFlight > 0) throw new Error(`${inFlight} operations of the tenants still have no outcome`)
   }
 
-  /** Reads and checks all topics. Returns whether they could be read to their ends. */
-  async verify(): Promise<boolean> {
+  /** Reads and checks all topics. */
+  async finish(): Promise<void> {
     const session = new Session(this.#options.brokers, this.#deps.client, this.#log)
     const client = session.client()
     // Retention may delete a segment during the read.
@@ -151,17 +153,13 @@ export class MixedWorkload {
     try {
       for (const topic of this.#topics)
         await client.retry(this.#options.recoveryMs, () => verifyTopic(session, client, topic), isExpired)
-      return true
-    } catch (error) {
-      this.#log.trouble(finalReader, error)
-      return false
     } finally {
       session.close()
     }
   }
 
   /** Disconnects all tenants immediately. */
-  close(): void {
+  stop(): void {
     this.#running?.session.close()
     this.#running = undefined
   }

@@ -183,7 +183,11 @@ export const declareChaosRun = (chaos: CliCommand) =>
       `comma-separated faults to inject: ${defaultRunKinds.join(', ')}; injected only if listed: ${diskLossKinds.join(', ')}`,
     )
     .option('--pause-between <seconds>', 'mean time between faults', seconds, runDefaults.pauseBetween)
-    .option('--hold <time>', 'how long each fault lasts: 20s (default: a few seconds, and longer for partial faults)')
+    .option(
+      '--hold <time>',
+      'how long each fault lasts: 20s (default: a few seconds, and longer for partial faults and long session timeouts)',
+    )
+    .option('--allow-no-effect', 'pass even if no fault has an effect on the load, for a deliberate baseline')
     .dirOptions()
     .examples(
       'samsa chaos run',
@@ -195,7 +199,7 @@ export const declareChaosRun = (chaos: CliCommand) =>
       'samsa chaos run --acks 1 -- ./scenario.sh',
     )
     .note(
-      'This command exits with 0 if there was no anomaly and the cluster recovered, with 1 after an anomaly, a failed scenario or a failed recovery, and with 130 if it was interrupted without an anomaly.',
+      'This command exits with 0 if the run has passed, with 1 if it has failed or is inconclusive, and with 130 if it was interrupted before it failed. A run is inconclusive if no fault had an effect, for example.',
     )
 
 export type ChaosRunFlags = FlagsOf<typeof declareChaosRun>

@@ -8,7 +8,7 @@ import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import type { ClusterState } from '../../local-cluster/cluster-state.ts'
 import type { LoadFlags } from './flags.ts'
 
-type Flags = LoadFlags & { readonly dir: string }
+type Flags = LoadFlags & { readonly dir: string; readonly allowNoEffect?: true | undefined }
 
 /** Returns the options of a run without a schedule. Throws Failure. */
 export function loadOptions(state: ClusterState, flags: LoadFlags, seed: number): RunOptions {
@@ -48,6 +48,7 @@ export function loadWords(flags: Flags, schedule = ''): string {
     acks !== 'all' && ` --acks ${acks}`,
     ...config.map((entry) => ` --config ${quoteForShell(entry.join('='))}`),
     recovery !== runDefaults.recovery && ` --recovery ${recovery}`,
+    flags.allowNoEffect === true && ' --allow-no-effect',
     dirFlag(dir),
   ]
   return words.filter(Boolean).join('')

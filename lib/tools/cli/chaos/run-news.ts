@@ -31,11 +31,11 @@ export function progressNews({ seed, elapsedMs, durationMs, ...view }: ScreenVie
 }
 
 /** Returns the status of a run that has finished. */
-export function verdictNews({ passed, begun, anomalyCount, records }: Verdict): ChaosNews {
+export function verdictNews({ result, begun, anomalyCount, records }: Verdict): ChaosNews {
   return {
     at: Date.now(),
-    text: `Chaos run with seed ${begun?.seed ?? '?'} ${passed ? 'passed' : 'failed'}: ${anomaliesIn(anomalyCount, records.acknowledged)}`,
-    tone: passed ? 'good' : 'bad',
+    text: `Chaos run with seed ${begun?.seed ?? '?'} ${result === 'inconclusive' ? 'was inconclusive' : result}: ${anomaliesIn(anomalyCount, records.acknowledged)}`,
+    tone: ({ passed: 'good', failed: 'bad', inconclusive: 'plain' } as const)[result],
   }
 }
 

@@ -12,7 +12,7 @@ import { queryNodes } from '../../local-cluster/node-client.ts'
 import { progressNews, tellPages, verdictNews } from './run-news.ts'
 import { ChaosScreen } from './run-screen.ts'
 import { eachLine, HistoryFile, scriptPathOf } from '../../local-chaos/history-file.ts'
-import { printVerdict, printVerdictJson, type VerdictPlace } from './verdict-text.ts'
+import { report, type ReportFlags, type VerdictPlace } from './verdict-text.ts'
 import { withRunLock } from '../../local-chaos/run-lock.ts'
 import { type ClusterState, requireState } from '../../local-cluster/cluster-state.ts'
 import { exit, Failure, readFailure, usageFailure } from '../../common/failure.ts'
@@ -88,15 +88,19 @@ async function runOn(state: ClusterState, scenario: readonly string[], flags: Ch
     const verdict = await runWithProgress(run, options, deps, state.dir, flags.json === true ? undefined : screen)
     await tellPages(state.dir, verdictNews(verdict))
     await file.close()
-    const hasScript = !verdict.passed && scenario.length === 0 && verdict.faults.length > 0
+    const hasFailed = verdict.result === 'failed'
+    const hasScript = hasFailed && scenario.length === 0 && verdict.faults.length > 0
     const script = hasScript ? await saveScript(scriptPathOf(file.path), run, verdict, flags) : undefined
-    await report(verdict, flags, { history: file.path, script, repeat: repeatLine(options, scenario, flags) })
-    if (verdict.passed) await removeTopics(state, topicsOf(options))
-    return verdict.ended?.reason === 'interrupted' && verdict.passed
-      ? exit.interrupted
-      : verdict.passed
-        ? exit.ok
-        : exit.failed
+    await report(verdict, flags, {
+      history: file.path,
+      script,
+      repeat: repeatLine(options, scenario, flags),
+      dir: flags.dir,
+    })
+    if (hasFailed) return exit.failed
+    // The topics of a failed run are kept for inspection.
+    await removeTopics(state, topicsOf(options))
+    return verdict.ended?.reason === 'interrupted' ? exit.interrupted : exitCodeOf(verdict)
   } catch (error) {
     throw error instanceof UnhealthyClusterError ? notRecovered(error, flags) : error
   } finally {
@@ -113,7 +117,7 @@ async function saveScript(
 ): Promise<VerdictPlace['script']> {
   await writeDurably(path, run.script(verdict), 0o777)
   const anomaly = verdict.worst === undefined ? '' : ` --anomaly ${verdict.worst.anomaly.kind}`
-  const shrink = `samsa chaos shrink ${quoteForShell(path)}${anomaly}${loadWords(flags)}`
+  const shrink = `samsa chaos shrink ${quoteForShell(path)}${anomaly}${loadWords({ ...flags, allowNoEffect: undefined })}`
   return { path, replay: scenarioLine(['sh', path], flags), shrink }
 }
 
@@ -128,7 +132,7 @@ async function requireRedundancy({ dir, nodes }: ClusterState, { replicas }: Run
 }
 
 /** Rechecks a recorded history. */
-export async function chaosCheck(path: string, flags: { readonly json?: true }): Promise<number> {
+export async function chaosCheck(path: string, flags: ReportFlags): Promise<number> {
   const isApplicationHistory = (await firstLine(path)).startsWith('{"e":"application"')
   if (isApplicationHistory) return (await import('./application.ts')).checkApplication(path, flags)
   const checker = new HistoryChecker()
@@ -147,7 +151,11 @@ export async function chaosCheck(path: string, flags: { readonly json?: true }):
       advice: '"samsa chaos run" prints the path of its history.',
     })
   await report(verdict, flags, { history: path, repeat: undefined })
-  return verdict.passed ? exit.ok : exit.failed
+  return exitCodeOf(verdict)
+}
+
+function exitCodeOf({ result }: Verdict): number {
+  return result === 'passed' ? exit.ok : exit.failed
 }
 
 async function firstLine(path: string): Promise<string> {
@@ -158,12 +166,6 @@ async function firstLine(path: string): Promise<string> {
     throw readFailure(path, error)
   })
   return first
-}
-
-function report(verdict: Verdict, flags: { readonly json?: true }, place: VerdictPlace): Promise<void> {
-  if (flags.json !== true) return printVerdict(verdict, place)
-  printVerdictJson(verdict, place)
-  return Promise.resolve()
 }
 
 function optionsOf(state: ClusterState, flags: ChaosRunFlags): RunOptions {
@@ -178,6 +180,7 @@ function optionsOf(state: ClusterState, flags: ChaosRunFlags): RunOptions {
     durationMs: flags.seconds * 1000,
     kinds,
     pauseMs: flags.pauseBetween * 1000,
+    allowsNoEffect: flags.allowNoEffect === true,
     holdMs: flags.hold === undefined ? undefined : parseTimeLimit('--hold', flags.hold),
   }
 }
@@ -243,7 +246,6 @@ function stopOnSignal(stop: AbortController, run: ChaosRun): () => void {
   }
 }
 
-/** Deletes the topics of a run that passed. The topics of a failed run are kept for inspection. */
 async function removeTopics(state: ClusterState, topics: readonly string[]): Promise<void> {
   await queryNodes(state.nodes, 10_000, (cluster) => deleteTopics(cluster, topics, 10_000)).catch(() => undefined)
 }

@@ -1,5 +1,5 @@
 /** `samsa chaos shrink`: removes faults from a failing script, and measures how often the result fails. */
-import { readFile } from 'node:fs/promises'
+import { mkdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { duration, plural } from '../../../common/quantities.ts'
 import { writeDurably } from '../../../platform/durable-files.ts'
@@ -8,6 +8,7 @@ import { terminationSignals } from '../../../platform/signals.ts'
 import { faultLines, suspectMark } from '../../chaos/core/fault-script.ts'
 import type { Verdict } from '../../chaos/core/history-checker.ts'
 import { smallerSets } from '../../chaos/core/shrinking.ts'
+import { hasClusterFailed } from '../../chaos/core/verdict.ts'
 import { ChaosRun } from '../../chaos/run.ts'
 import { exit, Failure, readFailure, usageFailure } from '../../common/failure.ts'
 import { localRunDeps } from '../../local-chaos/run-deps.ts'
@@ -22,7 +23,7 @@ import { scenarioScript } from './scenario-script.ts'
 /** The share of the budget for the search. The rest is reserved for repeating the result. */
 const searchShare = 0.75
 
-type Outcome = 'failed' | 'did not fail' | 'the script exited with an error' | 'stopped early'
+type Outcome = 'failed' | 'did not fail' | 'was inconclusive' | 'the script exited with an error' | 'stopped early'
 
 /** Runs the script with only the faults in these lines. */
 type Trial = (kept: readonly number[], signal: AbortSignal) => Promise<Outcome>
@@ -35,15 +36,22 @@ export async function chaosShrink(path: string, flags: ShrinkFlags): Promise<num
   const all = faultLines(lines)
   if (all.length === 0)
     throw usageFailure(`${path} has no fault to remove.`, 'Start the line of each fault with "samsa chaos".')
-  requireCommand(['sh'])
+  const interpreter = interpreterOf(text)
+  requireCommand(interpreter)
   const cluster = similarCluster(await requireState(flags.dir))
   const scriptOf = (kept: readonly number[]): string =>
     lines.filter((_, index) => kept.includes(index) || !all.includes(index)).join('\n')
   const startedAt = performance.now()
+  /** The reason why the last trial has tested nothing. */
+  let obstacle: string | undefined
   const trial: Trial = async (kept, signal) => {
-    const outcome = outcomeOf(await runScript(scriptOf(kept), cluster, flags, signal), flags)
+    const { verdict, errors } = await runScript([interpreter, scriptOf(kept)], cluster, flags, signal)
+    const outcome = outcomeOf(verdict, flags)
+    const isUntested = outcome === 'was inconclusive' || outcome === 'the script exited with an error'
+    if (outcome !== 'stopped early') obstacle = isUntested ? [...verdict.reasons, ...errors].join('\n') : undefined
     const subject = `${kept.length === 1 ? 'line' : 'lines'} ${kept.map((index) => index + 1).join(', ')}`
     if (flags.json !== true) say(`${duration(performance.now() - startedAt).padStart(8)}  ${subject}: ${outcome}`)
+    if (flags.json !== true && isUntested) for (const line of errors) say(`${' '.repeat(10)}${line}`)
     return outcome
   }
   if (flags.json !== true) say(`Shrinking ${plural(all.length, 'fault')}. Ctrl-C saves the best script so far.`)
@@ -51,11 +59,11 @@ export async function chaosShrink(path: string, flags: ShrinkFlags): Promise<num
   const { kept, runs, failures, isComplete } = await shrink(all, suspect, trial, flags)
   if (kept === all && failures === 0)
     throw new Failure(exit.failed, `the failure of ${path} was not reproduced.`, {
-      advice: `Raise --budget, or check that this command fails: ${scenarioLine(['sh', path], flags)}`,
+      advice: `${obstacle === undefined ? 'Raise --budget, or check' : `${obstacle}\nCheck`} that this command fails: ${scenarioLine([...interpreter, path], flags)}`,
     })
   const script = `${path.replace(/\.sh$/, '')}.min.sh`
   await writeDurably(script, scriptOf(kept), 0o777)
-  const [faults, repeat] = [kept.map((index) => lines[index]), scenarioLine(['sh', script], flags)]
+  const [faults, repeat] = [kept.map((index) => lines[index]), scenarioLine([...interpreter, script], flags)]
   if (flags.json === true) printJson({ script, originalFaults: all.length, faults, runs, failures, isComplete, repeat })
   else {
     print(`Kept ${kept.length} of ${plural(all.length, 'fault')}${isComplete ? '' : ', but the search was cut short'}:`)
@@ -86,6 +94,7 @@ async function shrink(all: readonly number[], suspect: number | undefined, trial
       const outcome = await trial(kept, stop.signal)
       if (outcome !== 'stopped early') runs++
       if (outcome === 'failed') failures++
+      else if (outcome === 'the script exited with an error' && kept === all && failures === 0) break
     }
     return { kept, runs, failures, isComplete: step.done === true }
   } finally {
@@ -104,26 +113,44 @@ function similarCluster({ nodes, settings, secure }: ClusterState): TemporaryClu
   return { ...layout, set, timeout: 60, ...(secure === true && { secure }) }
 }
 
+/** Returns the command in the first line of a script. The path of `sh` is left out, because Windows has no /bin. */
+function interpreterOf(script: string): readonly string[] {
+  const line = /^#!\s*(\S.*)/.exec(script)?.[1] ?? 'sh'
+  return line
+    .trim()
+    .replace(/^\/bin\/sh\b/, 'sh')
+    .split(/\s+/)
+}
+
+/** Runs a script on a new cluster. Returns the verdict, and the last lines of the script's standard error. */
 function runScript(
-  script: string,
+  [interpreter, script]: readonly [readonly string[], string],
   cluster: TemporaryClusterFlags,
   flags: ShrinkFlags,
   signal: AbortSignal,
-): Promise<Verdict> {
+): Promise<{ readonly verdict: Verdict; readonly errors: readonly string[] }> {
   return withTemporaryCluster('shrink', cluster, async (state) => {
+    const [bin, path, log] = [join(state.dir, 'bin'), join(state.dir, 'scenario.sh'), join(state.dir, 'scenario.log')]
     // The script must run this installation, which need not be on the PATH.
     const program = [process.execPath, process.argv[1] ?? ''].map((word) => quoteForShell(word)).join(' ')
-    const path = join(state.dir, 'scenario.sh')
-    await writeDurably(path, `samsa() { ${program} "$@"; }\n${script}`)
+    await mkdir(bin)
+    await writeDurably(join(bin, 'samsa'), `#!/bin/sh\nexec ${program} "$@"\n`, 0o777)
+    await writeDurably(path, script)
+    const redirection = flags.verbose === true ? '' : ` 2>${quoteForShell(log)}`
+    const command = ['sh', '-c', `PATH="$(cd "$0" && pwd):$PATH" exec "$@"${redirection}`, bin, ...interpreter, path]
     const options = loadOptions(state, flags, 0)
-    const scenario = scenarioScript(['sh', path], state, options.topic, flags.verbose === true ? 2 : 'ignore')
-    return new ChaosRun({ ...options, scenario }, localRunDeps(state, say), signal).run()
+    const scenario = scenarioScript(command, state, options.topic, flags.verbose === true ? 2 : 'ignore')
+    const verdict = await new ChaosRun({ ...options, scenario }, localRunDeps(state, say), signal).run()
+    const errors = await readFile(log, 'utf8').catch(() => '')
+    return { verdict, errors: errors.split('\n').filter(Boolean).slice(-3) }
   })
 }
 
-function outcomeOf({ anomalies, ended }: Verdict, { anomaly }: ShrinkFlags): Outcome {
-  if (anomalies.some(({ kind }) => kind === (anomaly ?? kind))) return 'failed'
+function outcomeOf(verdict: Verdict, { anomaly }: ShrinkFlags): Outcome {
+  const { anomalies, ended, result } = verdict
+  if (anomaly === undefined ? hasClusterFailed(verdict) : anomalies.some(({ kind }) => kind === anomaly))
+    return 'failed'
   if (ended?.reason !== 'complete') return 'stopped early'
-  if (anomaly === undefined && !ended.recovered) return 'failed'
-  return ended.scenarioFailure === undefined ? 'did not fail' : 'the script exited with an error'
+  if (ended.scenarioFailure !== undefined) return 'the script exited with an error'
+  return result === 'inconclusive' ? 'was inconclusive' : 'did not fail'
 }

@@ -8,13 +8,22 @@ import { printMixedReport } from './mixed-report.ts'
 import { count, duration, plural } from '../../../common/quantities.ts'
 import { print, printJson, styled, table } from '../shared/output.ts'
 import { describeDurability } from '../../chaos/core/durability.ts'
-import { gapsOf, otherProblems, worstText } from '../../chaos/core/verdict-summary.ts'
+import { effectsText } from '../../chaos/core/verdict.ts'
+import { quoteForShell } from '../../../platform/shell.ts'
+import { dirFlag } from '../../local-cluster/cluster-files.ts'
+
+export interface ReportFlags {
+  readonly json?: true
+  readonly verbose?: true
+}
 
 /** The location of the history, and the command that repeats the run. */
 export interface VerdictPlace {
   readonly history: string
   /** The command that repeats the run; undefined if it is unknown. */
   readonly repeat: string | undefined
+  /** The directory of the cluster, if it is known. */
+  readonly dir?: string
   /** The script with the faults of a failed run, and the commands that run and shrink it. */
   readonly script?: { readonly path: string; readonly replay: string; readonly shrink: string } | undefined
 }
@@ -23,11 +32,35 @@ export interface VerdictPlace {
 const maxAnomalies = 10
 const maxLineLength = 220
 
-/** Prints a verdict as JSON. */
-export function printVerdictJson(verdict: Verdict, { history, repeat, script }: VerdictPlace): void {
-  const { passed, begun, ended, anomalies, anomalyCount, records, transactions, faults, longestMs } = verdict
+/** Prints a verdict in the format that the flags select. */
+export async function report(verdict: Verdict, flags: ReportFlags, place: VerdictPlace): Promise<void> {
+  if (flags.json === true) return printVerdictJson(verdict, place)
+  printStatistics(verdict)
+  if (flags.verbose === true) await printAnomalies(verdict, place.history)
+  printScope(verdict)
+  printResult(verdict, place)
+}
+
+function printVerdictJson(verdict: Verdict, { history, repeat, script }: VerdictPlace): void {
+  const {
+    result,
+    reasons,
+    warnings,
+    effects,
+    begun,
+    ended,
+    anomalies,
+    anomalyCount,
+    records,
+    transactions,
+    faults,
+    longestMs,
+  } = verdict
   printJson({
-    passed,
+    passed: result === 'passed',
+    result,
+    reasons,
+    effects,
     seed: begun?.seed ?? null,
     seconds: begun?.seconds ?? null,
     topic: begun?.topic ?? null,
@@ -45,7 +78,7 @@ export function printVerdictJson(verdict: Verdict, { history, repeat, script }: 
             minInsyncReplicas: begun.minInsyncReplicas,
             uncleanElections: begun.isUnclean ?? null,
           },
-    warnings: gapsOf(verdict),
+    warnings,
     anomalyCount,
     anomalies,
     worst: verdict.worst === undefined ? null : { ...verdict.worst.anomaly, fault: verdict.worst.fault?.id ?? null },
@@ -80,11 +113,7 @@ function rounded(ms: number | undefined): number | null {
   return ms === undefined ? null : Math.round(ms)
 }
 
-/** Prints a verdict as text. */
-export async function printVerdict(verdict: Verdict, { history, repeat, script }: VerdictPlace): Promise<void> {
-  const { faults, records, anomalies, anomalyCount, longestMs } = verdict
-  const worst = worstText(verdict)
-  if (worst !== undefined) print(styled(worst, 'red'))
+function printStatistics({ faults, mixed }: Verdict): void {
   if (faults.length > 0) {
     const time = (ms: number | undefined): string => (ms === undefined ? '-' : duration(ms))
     const rows = byKind(faults).map((report) => [
@@ -99,11 +128,18 @@ export async function printVerdict(verdict: Verdict, { history, repeat, script }
       'Longest time that any partition went without writes or reads, from the start of a fault until 5 s after its end. Overlapping faults are not counted.\n',
     )
   }
-  printMixedReport(verdict.mixed)
+  printMixedReport(mixed)
+}
+
+async function printAnomalies({ anomalies, anomalyCount }: Verdict, history: string): Promise<void> {
   for (const anomaly of worstFirst(anomalies).slice(0, maxAnomalies)) await printAnomaly(anomaly, history)
   const kept = anomalies.length < anomalyCount ? `${count(anomalies.length)} in total` : 'all'
   if (anomalyCount > maxAnomalies)
     print(`… and ${plural(anomalyCount - maxAnomalies, 'more anomaly', 'more anomalies')}; --json prints ${kept}.\n`)
+}
+
+function printScope(verdict: Verdict): void {
+  const { begun, faults, records, anomalyCount, longestMs, offsetCommits, adminCalls, adminResources } = verdict
   const unknown = records.sent - records.acknowledged - records.refused
   const details = [
     `${count(records.acknowledged)} acknowledged`,
@@ -113,32 +149,49 @@ export async function printVerdict(verdict: Verdict, { history, repeat, script }
     `${plural(faults.length, 'fault')}`,
     `longest gap ${duration(longestMs)}`,
   ]
-  print(
-    styled(
-      `${plural(anomalyCount, 'anomaly', 'anomalies')} in ${plural(records.sent, 'record')}`,
-      anomalyCount === 0 ? 'green' : 'red',
-    ) + `: ${details.join(', ')}.`,
-  )
+  print(`${plural(anomalyCount, 'anomaly', 'anomalies')} in ${plural(records.sent, 'record')}: ${details.join(', ')}.`)
   const { committed, aborted, unknown: unconfirmed } = verdict.transactions
-  if (verdict.begun?.workload === 'transactions')
+  if (begun?.workload === 'transactions')
     print(
       `${plural(committed + aborted + unconfirmed, 'transaction')}: ${count(committed)} committed, ${count(aborted)} aborted, ${count(unconfirmed)} with unknown outcome.`,
     )
-  printScope(verdict)
-  if (verdict.ended?.reason === 'interrupted') print('Interrupted before the last fault.')
-  for (const reason of otherProblems(verdict)) print(styled(reason, 'red'))
-  print(`History: ${history}`)
-  if (repeat !== undefined) print(`Repeat:  ${repeat}`)
-  if (script !== undefined) print(`Script:  ${script.replay}\nShrink:  ${script.shrink}`)
-}
-
-function printScope(verdict: Verdict): void {
-  const { begun, offsetCommits, adminCalls, adminResources } = verdict
   const changed = adminResources.map((kind) => (kind === 'acl' ? 'ACLs' : `${kind}s`)).join(', ') || 'no changes'
   if (offsetCommits > 0) print(`${plural(offsetCommits, 'committed offset')} of consumer groups checked.`)
   if (adminCalls > 0) print(`${plural(adminCalls, 'admin call')} checked for linearizability (${changed}).`)
   if (begun !== undefined) print(`Tested:  acks=${begun.acks ?? 'all'}, ${describeDurability(begun)}`)
-  for (const gap of gapsOf(verdict)) print(styled(gap, 'yellow'))
+  for (const warning of verdict.warnings) if (!verdict.reasons.includes(warning)) print(styled(warning, 'yellow'))
+  if (verdict.ended?.reason === 'interrupted') print('Interrupted before the last fault.')
+}
+
+/** Prints the last lines: the result, its reasons and the next command. */
+function printResult(verdict: Verdict, place: VerdictPlace): void {
+  const { result, reasons, faults } = verdict
+  const { history, repeat, script } = place
+  if (result !== 'passed' && faults.length > 0 && !reasons.some((reason) => reason.startsWith(effectsText(verdict))))
+    print(effectsText(verdict))
+  print(`History: ${history}`)
+  if (repeat !== undefined) print(`Repeat:  ${repeat}`)
+  if (script !== undefined) print(`Script:  ${script.replay}`)
+  const colour = ({ passed: 'green', failed: 'red', inconclusive: 'yellow' } as const)[result]
+  print(`\n${styled(result.toUpperCase(), colour)}  ${reasons.join('\n').replaceAll('\n', '\n  ')}`)
+  const next = nextStep(verdict, place)
+  if (next !== undefined) print(next)
+}
+
+function nextStep(verdict: Verdict, { history, repeat, script, dir }: VerdictPlace): string | undefined {
+  const { result, worst, crashes, effects, begun } = verdict
+  if (script !== undefined) return `Shrink:  ${script.shrink}`
+  if (worst !== undefined) return `Details: samsa chaos check ${quoteForShell(history)} --verbose`
+  if (result === 'failed' && dir !== undefined && verdict.ended?.scenarioFailure === undefined)
+    return `Logs:    samsa logs${crashes[0] === undefined ? '' : ` ${crashes[0].node}`}${dirFlag(dir)}`
+  if (
+    result === 'inconclusive' &&
+    effects.faults.length === 0 &&
+    begun?.allowsNoEffect !== true &&
+    repeat !== undefined
+  )
+    return `For a deliberate baseline: ${repeat.replace('chaos run', 'chaos run --allow-no-effect')}`
+  return undefined
 }
 
 async function printAnomaly({ kind, what, lines }: Anomaly, history: string): Promise<void> {

@@ -22,7 +22,7 @@ import { wasDeleted } from '../../local-cluster/orphans.ts'
 import { parseInitialVoters } from '../../local-cluster/node-config.ts'
 import { markReady } from '../../local-cluster/ready-mark.ts'
 import { hasProcessTable } from '../../../platform/process-table.ts'
-import { onServiceTermination } from '../../../platform/signals.ts'
+import { onServiceTermination, reportAborts } from '../../../platform/signals.ts'
 import type { LogLevel } from '../../../common/log-levels.ts'
 import { openControlChannel } from '../../local-cluster/control-channel.ts'
 import { directoryLoss } from './directory-watch.ts'
@@ -239,6 +239,8 @@ async function listenForStop({ background, config = '' }: StartFlags): Promise<{
     stop(name)
   })
   if (background !== true) return { cause }
+  // A chaos run reads the log to tell a crash from a deliberate kill.
+  reportAborts()
   const nodeId = Number(/(\d+)\.properties$/.exec(config)?.[1])
   await openControlChannel(nodeId, () => stop('control channel')).catch((error: unknown) => {
     // On systems with a process table, commands can find and stop the node without a control channel.

@@ -23,7 +23,7 @@ t.test('the mixed workload has no anomaly, and reports every tenant', async (t) 
   /** Repeats the run for longer while a slow machine has kept a tenant from working. Every run must pass. */
   const runFor = async (duration: number): Promise<{ readonly mixed: MixedReport; readonly history: string }> => {
     const { code, stdout, stderr } = await run(
-      `chaos run --workload mixed --seconds ${duration} --seed ${chooseSeed()} --json`,
+      `chaos run --workload mixed --seconds ${duration} --seed ${chooseSeed()} --allow-no-effect --json`,
     )
     t.equal(code, 0, 'the run passes', { stdout, stderr })
     const report = JSON.parse(stdout)

@@ -16,6 +16,9 @@ interface VerdictShape {
   readonly faults: readonly { readonly kind: string }[]
 }
 
+const shortVerdict =
+  /^[^{]*\nFAILED {2}Worst anomaly: misplaced, before any fault.\n {2}partition .*\nDetails: .* --verbose\n$/
+
 t.test('a run with kill, pause and stop faults passes, and "chaos check" gives the same verdict', async (t) => {
   const folder = await temporaryFolder()
   const dir = join(folder, 'c')
@@ -38,6 +41,7 @@ t.test('a run with kill, pause and stop faults passes, and "chaos check" gives t
   const verdict = JSON.parse(ran.stdout) as VerdictShape
   assertMatch(t, verdict, {
     passed: true,
+    result: 'passed',
     seed: 3,
     seconds: 12,
     anomalyCount: 0,
@@ -73,7 +77,8 @@ t.test('a run with kill, pause and stop faults passes, and "chaos check" gives t
       )
       .join('\n'),
   )
-  const red = await run(`chaos check ${spoiled}`)
+  assertMatch(t, await run(`chaos check ${spoiled}`), { code: 1, stdout: shortVerdict })
+  const red = await run(`chaos check ${spoiled} --verbose`)
   t.equal(red.code, 1)
   assertMatch(
     t,

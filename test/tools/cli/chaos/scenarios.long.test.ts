@@ -47,7 +47,10 @@ t.test('the scenario of the README has its verdict', async (t) => {
   const [, command, settings] = /^\$ (samsa chaos run .*)[^`]*^(Tested: .*)/m.exec(await readFile('README.md', 'utf8'))
   assertMatch(t, await shell(command), {
     code: 0,
-    stdout: new RegExp(`^0 anomalies in .* 1 fault, .*\n${settings}$`, 'm'),
+    stdout: new RegExp(
+      `^0 anomalies in .* 1 fault, .*\n${settings}$[^]*^PASSED  1 of 1 fault had an effect: \\d+ leader changes?, [1-9]`,
+      'm',
+    ),
   })
 })
 
@@ -57,7 +60,7 @@ t.test('the scenarios of the manual have their verdicts', async (t) => {
   for (const command of commands) {
     const expected = command.endsWith('# passes')
       ? { code: 0, stdout: /^0 anomalies in .* [1-9]\d* faults?,/m }
-      : { code: 1, stdout: /not counted\.\n\nlost / }
+      : { code: 1, stdout: /^FAILED {2}Worst anomaly: lost, /m }
     const result = await shell(command)
     if (result.code !== expected.code) t.comment(result.stderr + result.stdout)
     assertMatch(t, result, expected, command)
@@ -86,6 +89,56 @@ t.test('a failed run saves a script, which shrinks to the fault that loses recor
     isComplete: true,
   })
 })
+
+t.test('a scenario without a fault is inconclusive, unless it is a deliberate baseline', async (t) => {
+  const { code, stdout } = await shell('samsa chaos run --rate 50 -- true')
+  const [, history, baseline] =
+    /^History: (.*)[^]*\nINCONCLUSIVE {2}No fault was observed.\n.* baseline: (.*)\n$/m.exec(stdout)
+  t.strictSame({ code, checked: (await shell(`samsa chaos check ${history}`)).code }, { code: 1, checked: 1 })
+  assertMatch(t, await shell(baseline), { code: 0, stdout: /\nPASSED {2}No fault was observed.\n$/ })
+})
+
+t.test('a scenario may lower the replication factor, and delete a data directory', async (t) => {
+  const lines = [
+    `rm -r "$SAMSA_DIR/node-3"; until grep -q "node failed: its data" "$SAMSA_DIR/node-3.log"; do sleep 0.2; done; sleep 1`,
+    'samsa chaos start 3',
+    'samsa reassign execute --topics "$SAMSA_CHAOS_TOPIC" --replication-factor 2 --wait',
+  ]
+  await shell('samsa topic delete single --yes')
+  await writeFile(join(cwd, 'lower.sh'), lines.join('\n'))
+  const { stdout } = await shell('samsa chaos run --rate 50 --partitions 1 --json -- sh -e lower.sh')
+  assertMatch(t, JSON.parse(stdout), {
+    result: 'passed',
+    crashes: 0,
+    warnings: [/^The replication factor changed from 3 to 2/, /^Node 3 exited after a disk fault: its data directory/],
+  })
+})
+
+t.test(
+  "shrinking uses the script's interpreter, keeps the fault of a crash, and shows the script's error",
+  async (t) => {
+    const abort = `pids=($(samsa status --json | grep -o '"pid": *[0-9]*' | tr -dc '0-9\\n')); kill -ABRT "\${pids[1]}"; sleep 1`
+    const lines = [
+      '#!/usr/bin/env bash',
+      'set -eo pipefail',
+      'ulimit -c 0',
+      'samsa chaos skew 1 +1s',
+      `samsa chaos skew 2 +1s; ${abort}`,
+    ]
+    await writeFile(join(cwd, 'abort.sh'), lines.join('\n'))
+    assertMatch(t, await json('chaos shrink abort.sh --rate 50 --runs 1'), {
+      faults: [lines[4]],
+      failures: 1,
+      repeat: /-- \/usr\/bin\/env bash abort.min.sh$/,
+    })
+    await writeFile(join(cwd, 'typo.sh'), 'samsa chaos kill 7')
+    assertMatch(t, await shell('samsa chaos shrink typo.sh --rate 50'), {
+      code: 1,
+      stderr:
+        /was not reproduced.\n {2}The scenario failed: .*\n {2}samsa: .*node 7[^]*\n {2}Check that this command fails/,
+    })
+  },
+)
 
 t.test('a repair by role reaches the node that has received the fault', async (t) => {
   await shell('samsa topic create orders --partitions 1')

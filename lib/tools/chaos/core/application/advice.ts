@@ -178,6 +178,13 @@ const descriptions = {
     check: 'Look for an error that ended the consumer loop, and for a handler that exceeded max.poll.interval.ms.',
     fix: 'Restart the consumer or exit the process when the consumer stops.',
   },
+  'client-blocked': {
+    cause:
+      'The client library is blocked in a transaction, because it has not found the group coordinator again after a fault.',
+    check:
+      'This is a known bug of librdkafka and its bindings, such as confluent-kafka (issue 5511). Look for send_offsets_to_transaction in a thread dump.',
+    fix: 'Exit the process when a transaction takes too long, because the call can ignore its own timeout.',
+  },
   blocked: {
     cause: 'The application is blocked, waits for more input, or needs more time.',
     check: 'Read its log or take a thread dump, and run again with a higher --recovery.',

@@ -332,6 +332,11 @@ export function diagnoseUnfinished({ seen, habits, partition, input }: Case): Di
       !hasNoOwner &&
       commit === undefined &&
       sentAt(input) < (tenure?.from ?? 0),
+    'client-blocked':
+      !keepsExiting &&
+      !hasNoOwner &&
+      habits.isTransactional &&
+      sendFaultsDuring(seen, habits.lastOutputAt - aftermathMs, habits.lastOutputAt + aftermathMs).length > 0,
     blocked: !keepsExiting && !hasNoOwner,
   }
   const moments = [

@@ -1,0 +1,187 @@
+/** Tests which histories pass, fail and are inconclusive, and which output of a node is a crash. */
+import t from 'tap'
+import { crashesIn } from '../../../lib/tools/chaos/core/crashes.ts'
+import { encodeEvent, parseEvent } from '../../../lib/tools/chaos/core/events.ts'
+import { range } from '../../support/range.ts'
+import { check } from './history.ts'
+
+const view = (t: number, change = {}) => ({
+  ...{ e: 'view', t, broker: 1, partition: 0 },
+  ...{ leader: 1, epoch: 0, isr: [1, 2], replicas: [1, 2], ...change },
+})
+const controller = (t: number, epoch: number) => ({ e: 'controller', t, leader: 3, epoch })
+/** A fault from 10 s on. */
+const fault = (kind: string, node: number, holdMs = 3000, what = kind) => [
+  { e: 'fault', t: 10_000, id: node, kind, nodes: [node], what },
+  { e: 'healed', t: 10_000 + holdMs, id: node },
+]
+const failover = { leader: 2, epoch: 1, isr: [2] }
+const crash = { e: 'crash', t: 20_000, node: 2, reason: 'Error: bug', isDiskFault: false }
+const acked = { e: 'acked', t: 10_000, producer: 0, partition: 0, seq: 0, count: 1, offset: 0 }
+const overlapping = range(16).map((value) => ({
+  e: 'admin',
+  t: 1,
+  operation: {
+    resource: 'config',
+    name: 'orders',
+    action: 'set',
+    value: String(value),
+    outcome: 'ok',
+    startedAt: 0,
+    endedAt: 1,
+    attempts: 1,
+  },
+}))
+
+/** Judges a stored history of three nodes, of which 1 and 2 have the only partition. */
+function judge(events: readonly object[], { begun = {}, ended = {} } = {}) {
+  const run = { seed: 1, seconds: 1, kinds: [], topic: 't', partitions: 1, nodes: [1, 2, 3], wallClock: 1 }
+  const end = { reason: 'complete', recovered: true, isSettled: true, missedFaults: 0, crashes: 0, ends: [[0, 0]] }
+  const history = [
+    { e: 'begun', version: 1, ...run, replicationFactor: 2, minInsyncReplicas: 1, sessionTimeoutMs: 9000, ...begun },
+    view(0),
+    view(0, { broker: 2 }),
+    controller(0, 1),
+    { e: 'sent', t: 10_000, producer: 0, partition: 0, seq: 0, count: 1 },
+    ...events,
+    ...(ended === null ? [] : [{ e: 'ended', t: 20_000, ...end, ...ended }]),
+  ]
+  return check(history.map((event) => parseEvent(encodeEvent(event))))
+}
+
+const killed = fault('kill', 1)
+const noFault = ['inconclusive', 'No fault was observed.']
+const noEffect = [
+  'inconclusive',
+  'No fault had an effect on the load. A fault must hit a replica or the controller, and a pause or a cut must outlast the session timeout of 9.0 s.',
+]
+const passed = (effects: string, faults = '1 of 1 fault') => ['passed', `${faults} had an effect: ${effects}.`]
+const restarted = passed('0 leader changes, 0 elections, 1 replica restart')
+const endured = passed('0 leader changes, 0 elections, 1 fault in force under load')
+const lost = [
+  'failed',
+  'Worst anomaly: lost, after fault 1 at 10.0 s: kill.\npartition 0: record 0 of producer 0 was acknowledged at offset 0, but is missing at the end',
+]
+
+const cases = {
+  'no fault': [judge([]), noFault],
+  'a failover without a fault': [judge([view(11_000, failover)]), noFault],
+  'a deliberate baseline': [judge([], { begun: { allowsNoEffect: true } }), ['passed', 'No fault was observed.']],
+  'an isolation without a reaction': [judge(fault('cut', 1)), noEffect],
+  'a failover that two brokers report': [
+    judge([
+      ...fault('cut', 1),
+      view(12_000, { ...failover, broker: 2 }),
+      view(13_000, failover),
+      controller(12_000, 2),
+    ]),
+    passed('1 leader change, 1 election, 1 ISR shrink'),
+  ],
+  'a failover long before the fault': [judge([view(5000, failover), ...fault('cut', 1)]), noEffect],
+  'a failover long after the fault': [judge([...fault('cut', 1), view(19_000, failover)]), noEffect],
+  'a reassignment during the fault': [
+    judge([...fault('cut', 1), view(11_000, { ...failover, replicas: [2] })]),
+    noEffect,
+  ],
+  'a paused follower': [
+    judge([...fault('pause', 2), view(12_000, { isr: [1] })]),
+    passed('0 leader changes, 0 elections, 1 ISR shrink'),
+  ],
+  'a killed replica': [judge(fault('down', 2, 0)), restarted],
+  'a killed node without a replica': [judge(fault('down', 3)), noEffect],
+  'a killed controller without a replica': [
+    judge([...fault('down', 3), controller(10_500, 2)]),
+    passed('0 leader changes, 1 election'),
+  ],
+  'a clock skew': [judge(fault('skew', 1)), endured],
+  'a clock skew that ends immediately': [judge(fault('skew', 1, 100)), noEffect],
+  'a slow link': [judge(fault('link', 1, 3000, 'link nodes 1, 2 (+400 ms)')), endured],
+  'a cut link': [judge(fault('link', 1, 3000, 'link nodes 1, 2 (cut one way)')), noEffect],
+  'a pause of the only node': [judge(fault('pause', 1), { begun: { nodes: [1] } }), endured],
+  'a pause of one node of three': [judge(fault('pause', 1)), noEffect],
+  'a client fault': [
+    judge([...fault('client', 1), view(12_000, failover)]),
+    ['inconclusive', 'No fault had an effect on the load.'],
+  ],
+  'one fault of two': [
+    judge([...killed, ...fault('cut', 3)]),
+    passed('0 leader changes, 0 elections, 1 replica restart', '1 of 2 faults'),
+  ],
+  'a missed fault': [
+    judge(killed, { ended: { missedFaults: 1 } }),
+    ['inconclusive', '1 fault could not be injected; the history shows why.'],
+  ],
+  'a killed run': [
+    judge(killed, { ended: null }),
+    [
+      'inconclusive',
+      'The history has no end event: the run was killed, and records lost near its end cannot be detected.',
+    ],
+  ],
+  'an undecided search, even in a baseline': [
+    judge(overlapping, { begun: { allowsNoEffect: true } }),
+    ['inconclusive', 'Too many admin calls on "orders" overlap to decide whether they are linearizable.'],
+  ],
+  'a crash without a fault': [judge([crash], { ended: { crashes: 1 } }), ['failed', 'Node 2 crashed: Error: bug']],
+  'an exit without a report': [
+    judge(killed, { ended: { crashes: 1 } }),
+    ['failed', 'Nodes exited unexpectedly 1 time.'],
+  ],
+  'a disk that the scenario has removed': [judge([...killed, { ...crash, isDiskFault: true }]), restarted],
+  'a failed script': [judge([], { ended: { scenarioFailure: 'no' } }), ['failed', 'The scenario failed: no.']],
+  'an unreadable partition': [
+    judge(killed, { ended: { ends: [null] } }),
+    ['failed', 'Could not read to the end of partition 0.'],
+  ],
+  'no recovery': [
+    judge(killed, { ended: { recovered: false } }),
+    [
+      'failed',
+      'Not recovered: after the last fault, some partitions did not become fully in sync and writable in time, or a workload did not finish.',
+    ],
+  ],
+  'a record beyond a settled high watermark': [judge([acked, ...killed], { begun: { acks: 1 } }), lost],
+  'such a record in a history of 0.8.0': [
+    judge([acked, ...killed], { begun: { acks: 1 }, ended: { isSettled: undefined } }),
+    [
+      'inconclusive',
+      'The final read did not wait for the high watermarks, so 1 acknowledged record beyond them may be lost or stored.',
+    ],
+  ],
+  'the same with acks=all': [judge([acked, ...killed], { ended: { isSettled: undefined } }), lost],
+}
+
+t.test('results and their reasons', async (t) => {
+  for (const [name, [{ result, reasons }, expected]] of Object.entries(cases))
+    t.strictSame([result, ...reasons], expected, name)
+})
+
+t.test('warns about a changed replication factor, and about a node that has lost its disk', async (t) => {
+  const { warnings } = judge([...killed, view(15_000, { isr: [1], replicas: [1] }), { ...crash, isDiskFault: true }])
+  t.strictSame(warnings, [
+    'The replication factor changed from 2 to 1 during the run.',
+    'Node 2 exited after a disk fault: Error: bug',
+  ])
+})
+
+t.test('finds the crashes in a log', async (t) => {
+  const entry = '{"level":30,"msg":"FATAL ERROR in a message\\nNode.js v20"}\n'
+  const lostDirectory = 'its data directory node-1 was deleted, moved or replaced while it was running'
+  const outputs = [
+    ['(node:7) ExperimentalWarning: a feature\n'],
+    ['samsa: port 9092 is in use\n'],
+    ['file.js:1\n  throw error\n  ^\n\nTypeError: bug\n    at file.js:1\n\nNode.js v20.20.2\n', 'TypeError: bug'],
+    ['----- Native stack trace -----\n\n 1: 0xb8 node::Abort()\n', 'the process was aborted'],
+    ['FATAL ERROR: out of memory\n----- Native stack trace -----\n', 'FATAL ERROR: out of memory'],
+    ['samsa: the node failed: the log has a gap\n', 'the log has a gap'],
+    ['samsa: this is a bug, please report it: no leader\n', 'no leader'],
+    [`samsa: the node failed: ${lostDirectory}\n`, `disk: ${lostDirectory}`],
+    ['samsa: the node failed: writing the journal: EIO\n', 'disk: writing the journal: EIO'],
+    ['Error: EIO\nNode.js v22.1.0\n', 'Error: EIO'],
+  ]
+  const crashes = crashesIn(1, outputs.map(([output]) => entry + output).join(''))
+  t.strictSame(
+    crashes.map(({ reason, isDiskFault }) => (isDiskFault ? `disk: ${reason}` : reason)),
+    outputs.flatMap(([, reason]) => reason ?? []),
+  )
+})
