@@ -226,9 +226,11 @@ export class ChaosRun {
       this.#phase = 'reading'
       const ends = await readAll(context)
       const lastEnds = ends.map((end) => end?.[1])
-      const isFinished = await this.#succeed(
-        this.#jobs.map(async (job) => job.finish?.(lastEnds, isSettled).finally(async () => job.stop())),
-      )
+      const finish = async (job: Job): Promise<void> => {
+        await job.finish?.(lastEnds, isSettled)
+        await job.stop()
+      }
+      const isFinished = await this.#succeed(this.#jobs.map(finish))
       this.#watcher.stop()
       await watching
       // This also counts a node that has exited during the final checks.

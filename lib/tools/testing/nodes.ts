@@ -81,6 +81,8 @@ export class TestNodes {
   /** The role by which each active fault has selected its node, keyed by the fault's repair and the node id. */
   readonly faultRoles = new Map<string, string | undefined>()
   #ended = new AbortController()
+  /** The fatal errors of the nodes, oldest first. */
+  readonly failures: { readonly node: NodeId; readonly error: Error }[] = []
   readonly errors = new ForcedErrors((topic) => this.#topicId(topic))
   readonly #sessions = new GroupSessions(() => systemClock.monotonic() + this.#skipped.totalMs)
 
@@ -291,7 +293,10 @@ export class TestNodes {
       // Only the initial voters bootstrap the cluster. The other nodes join it.
       ...(voters.some((voter) => voter.id === id) ? { initialVoters: voters } : {}),
       logger: await loggerOf(config),
-      onFailure: (error) => process.emitWarning(`Node ${id} of a test cluster failed: ${error.stack ?? error.message}`),
+      onFailure: (error) => {
+        this.failures.push({ node: id, error })
+        process.emitWarning(`Node ${id} of a test cluster failed: ${error.stack ?? error.message}`)
+      },
       wrapApi: (api) => {
         const watched = this.#sessions.watch(id, api, config)
         return withPauses(this.errors.wrap(watched), () => this.#paused.get(id)?.ended)

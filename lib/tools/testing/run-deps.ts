@@ -1,4 +1,5 @@
 /** Connects a chaos run to in-process nodes. */
+import { fatalError } from '../chaos/core/crashes.ts'
 import type { ChaosDeps } from '../chaos/deps.ts'
 import { scheduleActions } from '../chaos/fault-commands.ts'
 import { localClientDeps } from '../local-cluster/node-client.ts'
@@ -11,6 +12,10 @@ export function runDeps(nodes: TestNodes): ChaosDeps {
     actions: scheduleActions(() => faultNodes(nodes)),
     controller: () => faultNodes(nodes).controller(),
     processes: () => Promise.resolve(new Map(nodes.ids.map((id) => [id, nodes.stateOf(id)] as const))),
+    watchCrashes: async () => {
+      const earlier = nodes.failures.length
+      return async () => nodes.failures.slice(earlier).map(({ node, error }) => fatalError(node, error.message))
+    },
     append: () => undefined,
   }
 }

@@ -17,7 +17,7 @@ t.test('a run whose time is over still injects its first fault, with its directi
 t.test('a fault that needs the session timeout lasts longer by its excess, and so does its command', async (t) => {
   const done = async () => undefined
   const actions = { kill: done, start: done, pause: done, resume: done, inject: done, heal: done }
-  const clock = { ...systemClock, after: (_, callback) => (setImmediate(callback), { cancel() {} }) }
+  const clock = { ...systemClock, after: (_, callback: () => void) => (setImmediate(callback), { cancel() {} }) }
   const deps = { client: { clock }, actions, processes: async () => new Map() }
   const commandsWith = async (sessionTimeoutMs?: number) => {
     let now = 0

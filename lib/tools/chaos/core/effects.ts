@@ -15,7 +15,7 @@ export interface Effects {
   /** Elections of a controller. The number is null if the history does not record them. */
   readonly elections: number | null
   readonly isrShrinks: number
-  /** Faults that have ended the process of an in-sync replica. */
+  /** Faults that have killed or stopped a node with a replica. */
   readonly restarts: number
   /** Faults to which the cluster need not react, and which were in force under load. */
   readonly endured: number
@@ -114,7 +114,7 @@ function endOf({ healedMs }: FaultReport): Millis {
 
 /** Returns whether a fault only degrades a node, or leaves no node that could react to it. */
 function needsNoReaction(fault: FaultReport, faults: readonly FaultReport[], nodes: readonly NodeId[]): boolean {
-  // Only the description tells whether a scheduled fault has cut its link.
+  // Only the description shows whether a scheduled fault has cut its link.
   if (fault.kind === 'link') return !fault.what.includes('(cut')
   if (fault.kind !== 'pause') return degradations.has(fault.kind)
   const pauses = faults.filter(

@@ -181,7 +181,7 @@ export interface ControllerEvent {
   readonly epoch: Epoch
 }
 
-/** A node has ended with a fatal error or an abort, at some time before this event. */
+/** A node has exited with a fatal error or an abort, at some time before this event. */
 export interface CrashEvent {
   readonly e: 'crash'
   readonly t: Millis

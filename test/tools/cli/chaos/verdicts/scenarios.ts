@@ -20,8 +20,8 @@ export interface Scenario {
 }
 
 /**
- * The module that every node loads. It records how its process has ended, and plants a bug when the file `bug-ID`
- * appears. An abort runs no handler, so whoever causes one records it.
+ * The module that every node loads. It records how its process has exited, and plants a bug when the file `bug-ID`
+ * appears. An abort runs no handler, so the code that causes one records it.
  */
 export const nodeModule = `
 const fs = require('node:fs')

@@ -1,7 +1,7 @@
 /**
  * Runs a generated scenario on a new cluster, and compares its verdict with the truth. The truth uses nothing of the
  * checker: it comes from the stored logs, the metadata log, and the exit statuses of the nodes and the steps.
- * Only the acknowledgements come from the history, because nobody but the producers has seen them.
+ * Only the acknowledgements come from the history, because only the producers have seen them.
  */
 import assert from 'node:assert/strict'
 import { cp, readFile, stat, writeFile } from 'node:fs/promises'
@@ -19,7 +19,7 @@ import { nodeModule, prelude, type Scenario } from './scenarios.ts'
 /** The result that each truth deserves. */
 export const resultOf = {
   'a node crashed': 'failed',
-  'records are damaged': 'failed',
+  'the stored log is wrong': 'failed',
   'the script failed': 'failed',
   'the cluster reacted': 'passed',
   'a node was degraded': 'passed',
@@ -39,10 +39,10 @@ export interface Trial {
 }
 
 const timeoutMs = 60_000
-/** The reason that a failed verdict must give. It comes first, except that a crash can also damage records. */
+/** The reason that a failed verdict must give. It comes first, except that a crash can also lose records. */
 const reasonOf = {
   'a node crashed': /^Node \d crashed: /m,
-  'records are damaged': /^Worst anomaly: /,
+  'the stored log is wrong': /^Worst anomaly: /,
   'the script failed': /^The scenario failed: /,
 }
 
@@ -128,7 +128,7 @@ async function controllerEpoch(client: Cluster): Promise<number> {
 async function truthOf({ steps, partitions, exitCode }: Scenario, run: Run): Promise<Truth> {
   const { cwd, client, topic, epochBefore } = run
   if (/^\d (?!0$)/m.test(await readFile(join(cwd, 'exits'), 'utf8'))) return 'a node crashed'
-  for (const partition of range(partitions)) if (await isDamaged(run, partition)) return 'records are damaged'
+  for (const partition of range(partitions)) if (await isLogWrong(run, partition)) return 'the stored log is wrong'
   if (exitCode !== 0) return 'the script failed'
   const timeOf = (name: string) =>
     stat(join(cwd, name)).then(
@@ -154,7 +154,7 @@ function isFailover(event: HistoryEvent): boolean {
 }
 
 /** Returns whether the leader's log lacks an acknowledged record, or has records twice or out of order. */
-async function isDamaged({ client, topic, history }: Run, partition: number): Promise<boolean> {
+async function isLogWrong({ client, topic, history }: Run, partition: number): Promise<boolean> {
   const nodeId = await client.retry(timeoutMs, () => client.leaderOf(topic, partition))
   const stored = new Map<string, number>()
   const lastSeqs = new Map<string, number>()

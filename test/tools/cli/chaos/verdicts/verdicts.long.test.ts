@@ -6,7 +6,7 @@ import { chooseSeed, repeatRoundCommand, rounds } from '../../../../support/seed
 import { drawScenario } from './scenarios.ts'
 import { resultOf, runTrial } from './truth.ts'
 
-const firstSeed = 1
+const firstSeed = 11
 /** The soak tier runs the full size, as far as its time limit allows, which grows with its factor. */
 const count = rounds(1) > 1 ? Math.min(200, 50 * rounds(1)) : rounds(5)
 const seeds = range(count).map((round) => chooseSeed(firstSeed) + round)
