@@ -1,7 +1,9 @@
 /** Tests `check()` of a test cluster, with the selectors and the timing that scenarios use. */
+import { once } from 'node:events'
 import t from 'tap'
 import { Admin } from '../../../lib/client/index.ts'
 import { createCluster } from '../../../lib/tools/testing/index.ts'
+import { MemoryFolder } from '../../../storage/disk/folder.ts'
 import { assertMatch, assertRejects, between } from '../../support/assertions.ts'
 
 const cluster = await createCluster({ nodes: 3, set: { 'samsa.slow.broker.handling.enable': false } })
@@ -44,6 +46,20 @@ t.test('a function that injects no fault is inconclusive, unless it is a deliber
     faults: [],
     warnings: ['No fault was observed.'],
   })
+})
+
+t.test('a fatal error of a node fails the check, although the function restarts that node', async (t) => {
+  const scenario = async () => {
+    const file = Object.getPrototypeOf(new MemoryFolder().create('journal'))
+    const { write } = file
+    file.write = () => {
+      file.write = write
+      throw new Error('planted bug')
+    }
+    const [{ message }] = await once(process, 'warning')
+    await cluster.chaos('kill', /^Node (\d)/.exec(message)[1], { for: '100ms' })
+  }
+  await assertRejects(t, cluster.check(scenario), { result: 'failed', message: /^Node \d crashed: .*planted bug/ })
 })
 
 t.test("kafkaTiming sets Kafka's timeouts, unless the test sets its own", async (t) => {

@@ -24,7 +24,7 @@ import { describeDownNode, downNodes } from '../../local-cluster/readiness.ts'
 import { writeDurably } from '../../../platform/durable-files.ts'
 import { localRunDeps } from '../../local-chaos/run-deps.ts'
 import { loadOptions, loadWords, scenarioLine } from './load-options.ts'
-import { terminationSignals } from '../../../platform/signals.ts'
+import { onTermination } from '../../../platform/signals.ts'
 import { faultsIn, faultTable } from '../../../common/fault-table.ts'
 import { quoteForShell } from '../../../platform/shell.ts'
 import { requireCommand } from '../exec/command-process.ts'
@@ -229,7 +229,7 @@ function showFault(line: string, names: Map<number, string>, screen: ChaosScreen
 
 /** The first signal ends the run with a verdict. The second skips the verdict, but still heals all faults. */
 function stopOnSignal(stop: AbortController, run: ChaosRun): () => void {
-  const onSignal = (): void => {
+  return onTermination(() => {
     if (!stop.signal.aborted) {
       stop.abort()
       return
@@ -239,11 +239,7 @@ function stopOnSignal(stop: AbortController, run: ChaosRun): () => void {
       .restore()
       .catch((error: unknown) => say(String(error)))
       .finally(() => process.exit(exit.interrupted))
-  }
-  for (const name of terminationSignals) process.on(name, onSignal)
-  return () => {
-    for (const name of terminationSignals) process.off(name, onSignal)
-  }
+  })
 }
 
 async function removeTopics(state: ClusterState, topics: readonly string[]): Promise<void> {
