@@ -16,7 +16,7 @@ import { exitWithSignal } from '../../../platform/signals.ts'
 import { clusterVariables } from './cluster-variables.ts'
 import { type CommandEnding, requireCommand, runCommand } from './command-process.ts'
 import { emptyFolder, killNodes, removal, startTemporaryCluster, topicCreator } from './temporary-cluster.ts'
-import { Watchdog } from './watchdog.ts'
+import { watchCluster } from './watchdog.ts'
 
 /** Starts the cluster and creates its topics, runs the command, and returns the command's exit code. */
 export async function exec(command: readonly string[], flags: ExecFlags): Promise<number> {
@@ -26,7 +26,7 @@ export async function exec(command: readonly string[], flags: ExecFlags): Promis
   if (flags.faults !== undefined) nodeFaults(flags.faults, flags.from === undefined ? (flags.nodes ?? 1) : Infinity)
   const createTopics = await topicCreator(flags.topics, flags.timeout)
   const dir = await mkdtemp(join(tmpdir(), 'samsa-exec-'))
-  const watchdog = new Watchdog(dir)
+  const dismissWatchdog = watchCluster(dir)
   let ending: CommandEnding | undefined
   let keepsLogs = true
   try {
@@ -52,7 +52,7 @@ export async function exec(command: readonly string[], flags: ExecFlags): Promis
       if (ending !== undefined)
         say(`samsa: the logs of the nodes are kept in ${dir}: "samsa logs --dir ${quoteForShell(dir)}" prints them.`)
     } else await rm(dir, removal)
-    watchdog.dismiss()
+    dismissWatchdog()
   }
   if (ending.signal === null) return ending.code ?? exit.failed
   exitWithSignal(ending.signal)

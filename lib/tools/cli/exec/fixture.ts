@@ -1,6 +1,6 @@
 /** `samsa fixture`: a temporary cluster that lasts as long as its standard input, and so never outlives its owner. */
 import { existsSync } from 'node:fs'
-import { cp, mkdtemp, rm } from 'node:fs/promises'
+import { cp, mkdtemp } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { createInterface } from 'node:readline'
@@ -16,8 +16,7 @@ import { adminUser, appUser } from '../../local-cluster/security-files.ts'
 import { print } from '../shared/output.ts'
 import { clusterVariables } from './cluster-variables.ts'
 import type { FixtureFlags } from './flags.ts'
-import { emptyFolder, killNodes, removal, startTemporaryCluster, topicCreator } from './temporary-cluster.ts'
-import { Watchdog } from './watchdog.ts'
+import { emptyFolder, killNodes, topicCreator, withTemporaryCluster } from './temporary-cluster.ts'
 
 /**
  * The versions of the protocol between this command and a fixture that this command supports. Version 2 added
@@ -31,10 +30,7 @@ export async function fixture(flags: FixtureFlags): Promise<number> {
   const createTopics = await topicCreator(flags.topics, flags.timeout)
   // Ctrl-C also reaches the tests, which must be able to close their clients before the nodes stop.
   if (!process.stdin.isTTY) process.on('SIGINT', () => undefined)
-  const dir = await mkdtemp(join(tmpdir(), 'samsa-fixture-'))
-  const watchdog = new Watchdog(dir)
-  try {
-    const initial = await startTemporaryCluster(dir, withKafkaTiming(flags))
+  return withTemporaryCluster('fixture', withKafkaTiming(flags), async (initial) => {
     for (const path of credentialPaths(initial)) await cp(path, `${path}.initial`)
     if ((await createTopics(initial)) !== exit.ok) return exit.failed
     for (const [name, value] of Object.entries(await clusterVariables(initial))) print(`${name}=${value}`)
@@ -43,7 +39,7 @@ export async function fixture(flags: FixtureFlags): Promise<number> {
     for await (const line of createInterface({ input: process.stdin, crlfDelay: Infinity })) {
       if (line === 'stop') break
       if (line === 'save-logs') {
-        print(await saveLogs(dir))
+        print(await saveLogs(initial.dir))
         continue
       }
       if (line !== 'reset')
@@ -53,12 +49,7 @@ export async function fixture(flags: FixtureFlags): Promise<number> {
       print('ok')
     }
     return exit.ok
-  } finally {
-    process.stdin.destroy()
-    await killNodes(dir)
-    await rm(dir, removal)
-    watchdog.dismiss()
-  }
+  }).finally(() => process.stdin.destroy())
 }
 
 /** Copies the logs of all nodes to a new folder, because a reset deletes them, and returns its path. */

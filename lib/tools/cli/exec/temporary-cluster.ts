@@ -14,7 +14,7 @@ import { testSettings, validateConfigs } from '../../local-cluster/node-config.t
 import { tryListen } from '../../local-cluster/port-search.ts'
 import { advertisedName, checkAddresses, withAdvertisedPorts } from '../../local-cluster/advertised-listeners.ts'
 import { portsOf } from '../../local-cluster/port-reservations.ts'
-import { Watchdog } from './watchdog.ts'
+import { watchCluster } from './watchdog.ts'
 
 /** Options of the temporary cluster. */
 export interface TemporaryClusterFlags {
@@ -70,13 +70,13 @@ export async function withTemporaryCluster<T>(
   use: (state: ClusterState) => Promise<T>,
 ): Promise<T> {
   const dir = await mkdtemp(join(tmpdir(), `samsa-${name}-`))
-  const watchdog = new Watchdog(dir)
+  const dismissWatchdog = watchCluster(dir)
   try {
     return await use(await startTemporaryCluster(dir, flags))
   } finally {
     await killNodes(dir)
     await rm(dir, removal)
-    watchdog.dismiss()
+    dismissWatchdog()
   }
 }
 

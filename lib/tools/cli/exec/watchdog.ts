@@ -2,22 +2,13 @@
 import { spawnCleanup } from '../../../platform/process-trees.ts'
 
 /**
- * A process that outlives this one in order to stop the nodes, and to delete their directory. "samsa
- * down" also stops nodes that are paused or that the command started. A node whose pid has not been recorded yet exits
- * because its config file is gone.
+ * Starts a process that outlives this one in order to stop the nodes and delete their directory, and returns the
+ * function that dismisses it after a normal cleanup. "samsa down" also stops nodes that are paused or that the command
+ * started. A node whose pid has not been recorded yet exits because its config file is gone.
  */
-export class Watchdog {
-  readonly #cleanup
-
-  constructor(dir: string) {
-    const down = ['down', '--wipe', '--grace', '0.01', '--dir', dir]
-    this.#cleanup = spawnCleanup(dir, [process.execPath, process.argv[1] ?? '', ...down])
-    // Errors are ignored, because the watchdog matters only if "samsa exec" is killed.
-    this.#cleanup.on('error', () => undefined)
-  }
-
-  /** Stops the watchdog after a normal cleanup. */
-  dismiss(): void {
-    this.#cleanup.kill('SIGKILL')
-  }
+export function watchCluster(dir: string): () => void {
+  const down = ['down', '--wipe', '--grace', '0.01', '--dir', dir]
+  // Errors are ignored, because the watchdog matters only if this process is killed.
+  const cleanup = spawnCleanup(dir, [process.execPath, process.argv[1] ?? '', ...down]).on('error', () => undefined)
+  return () => void cleanup.kill('SIGKILL')
 }
