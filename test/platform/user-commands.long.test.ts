@@ -36,7 +36,7 @@ export default copy`,
 )
 await writeFile(join(cwd, 'samsa'), `echo $$ >samsa.pid\nexec "${process.execPath}" "${program}" "$@"\n`)
 
-const onTerminal = (line: string): string => `script -qec 'trap "" HUP; ${line}; sleep 600' /dev/null`
+const onTerminal = (line: string): string => `script -qec 'trap "" HUP; ${line}; read line' /dev/null`
 const withoutTerminal = (process.platform !== 'linux' || findProgram('script') === undefined) && 'needs util-linux'
 
 const paths: readonly { readonly name: string; readonly line: string; readonly commands?: number }[] = [
@@ -59,6 +59,7 @@ for (const { name, line, commands = 1 } of paths)
     t.teardown(() => child.process.kill('SIGKILL'))
     await until('the command runs', async () => child.ending() ?? (await numbersIn('pids')).length === 3 * commands)
     const pids = await numbersIn('pids')
+    t.teardown(() => pids.filter(isRunning).forEach((pid) => process.kill(pid, 'SIGKILL')))
     t.strictSame(pids.map(isRunning), Array(3 * commands).fill(true), child.stderr())
     process.kill((await numbersIn('samsa.pid'))[0], 'SIGKILL')
     await until('the command and its child have ended', () => !pids.some(isRunning))
@@ -67,7 +68,7 @@ for (const { name, line, commands = 1 } of paths)
   })
 
 t.test('exec ends the background jobs of a command that has exited', async (t) => {
-  const script = 'sleep 600 >/dev/null 2>&1 & echo $!'
+  const script = `sh -c 'while :; do sleep 1; done' ${cwd} >/dev/null 2>&1 & echo $!`
   const { code, stdout } = await runChild('sh', ['samsa', 'exec', '--', 'sh', '-c', script], { cwd, env })
   t.strictSame({ code, isRunning: isRunning(Number(stdout)) }, { code: 0, isRunning: false })
 })

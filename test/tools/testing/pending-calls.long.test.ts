@@ -2,7 +2,6 @@
 import t from 'tap'
 import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { runChild } from '../../support/children.ts'
-import { within } from '../../support/waiting.ts'
 
 /** The code of each call. `kill` ends all nodes, and `restartSoon` starts them without keeping the process alive. */
 const calls: Readonly<Record<string, string>> = {
@@ -28,7 +27,7 @@ function outputOf(code: string) {
     ${code}
     await cluster.stop()
     console.log('finished')`
-  return within(code, runChild(process.execPath, ['--input-type=module', '-e', program]), 120_000)
+  return runChild(process.execPath, ['--input-type=module', '-e', program], { timeout: 120_000 })
 }
 
 const finished = { code: 0, signal: null, stdout: 'finished\n', stderr: '' }
