@@ -35,8 +35,9 @@ export class FullDiskRecovery {
 
   constructor(parts: FullDiskParts) {
     this.#parts = parts
-    parts.logs.onHalt(() => this.#schedule(0, () => this.#recover()))
     this.#schedule(reserveDelayMs, () => this.#reserve())
+    // The disk may have filled up while the store was opening. The recovery then replaces the step above.
+    parts.logs.onHalt(() => this.#schedule(0, () => this.#recover()))
   }
 
   /** Waits for the current step and stops. */

@@ -114,13 +114,16 @@ t.test('the reserve of a store in memory always has space', async (t) => {
   t.strictSame(await Promise.all(results), [true, true, Infinity])
 })
 
-function setUp(hasSpace: boolean) {
+function setUp(hasSpace: boolean, isFull = false) {
   const [trace, clock, logger] = [new CallTrace(), new SimulatedClock(), keepingLogger()]
   const logs = {
-    state: 'open',
-    isHalted: false,
+    state: isFull ? 'full' : 'open',
+    isHalted: isFull,
     halt: (): void => undefined,
-    onHalt: (listener: () => void) => void (logs.halt = listener),
+    onHalt(listener: () => void) {
+      logs.halt = listener
+      if (isFull) listener()
+    },
     restart: () => trace.note('restart') ?? (logs.isHalted = false),
     resume: () => trace.note('resume') ?? true,
   }
@@ -155,6 +158,10 @@ t.test('a full store is reopened immediately, and tries every second to resume a
     const expected = state === 'full' ? [first, [], hasSpace ? [] : [hold]] : [[], [], []]
     assert.deepEqual([await callsWithin(0), await callsWithin(999), await callsWithin(1)], expected)
   })
+})
+
+t.test('a store whose disk has filled up while it was opening recovers too', async (t) => {
+  t.equal((await setUp(true, true).callsWithin(0)).at(-1), 'resume')
 })
 
 t.test('closing waits for the current step, and prevents further steps', async (t) => {
