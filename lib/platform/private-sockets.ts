@@ -3,6 +3,7 @@
  * Other users can open a named pipe only for reading, so its server must not write before it has read a request.
  */
 import { lstatSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { connect } from 'node:net'
 import { userInfo } from 'node:os'
 import { join } from 'node:path'
 import { isWindows } from './system.ts'
@@ -47,6 +48,16 @@ export function unregisterSocket(name: string): void {
   } catch {
     // A leftover entry is harmless, because nothing listens on it.
   }
+}
+
+/** Removes a socket in the background if nothing listens on it. */
+export function unregisterIfAbandoned(name: string): void {
+  const address = socketAddress(name)
+  if (address === undefined) return
+  const socket = connect(address, () => socket.destroy()).unref()
+  socket.on('error', ({ code }: NodeJS.ErrnoException) => {
+    if (code === 'ECONNREFUSED' || code === 'ENOENT') unregisterSocket(name)
+  })
 }
 
 /** Lists the names of this user's sockets, including the sockets of killed processes. */

@@ -5,7 +5,13 @@
 import { statSync } from 'node:fs'
 import { connect, createServer } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
-import { registerSocket, socketAddress, socketNames, unregisterSocket } from '../../platform/private-sockets.ts'
+import {
+  registerSocket,
+  socketAddress,
+  socketNames,
+  unregisterIfAbandoned,
+  unregisterSocket,
+} from '../../platform/private-sockets.ts'
 import { processExists } from '../../platform/process-table.ts'
 import { folderKeyOf } from './folder-identity.ts'
 
@@ -45,7 +51,8 @@ export function listChannels(): readonly ChannelName[] {
   return socketNames().flatMap((name) => {
     const [, pid, id, folderKey = '', paused] = /^(\d+)-(\d+)-(\w+)(\.paused)?$/.exec(name) ?? []
     if (pid === undefined) return []
-    if (!processExists(Number(pid))) unregisterSocket(name)
+    // A container that shares the folder of the sockets does not see the processes of its host.
+    if (!processExists(Number(pid))) unregisterIfAbandoned(name)
     else if (paused === undefined) return [{ pid: Number(pid), id: Number(id), folderKey }]
     return []
   })

@@ -2,11 +2,11 @@
 import { once } from 'node:events'
 import { statSync } from 'node:fs'
 import { realpath } from 'node:fs/promises'
-import { connect } from 'node:net'
+import { connect, createServer } from 'node:net'
 import { dirname, resolve } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import t, { type Test } from 'tap'
-import { socketAddress } from '../../../lib/platform/private-sockets.ts'
+import { registerSocket, socketAddress, socketNames, unregisterSocket } from '../../../lib/platform/private-sockets.ts'
 import { askNode, listChannels } from '../../../lib/tools/local-cluster/control-channel.ts'
 import { folderKeyAt } from '../../../lib/tools/local-cluster/folder-identity.ts'
 import { assertMatch } from '../../support/assertions.ts'
@@ -66,4 +66,16 @@ t.test('the channel is private, survives an oversized request, and is not listed
   await child.ended
   t.equal(await askNode(channel, 'identify'), undefined)
   t.strictSame(listed(), [])
+})
+
+t.test('the socket of an invisible process is removed only if nothing listens on it', async (t) => {
+  const { child, channel } = await startNode(t)
+  child.process.kill('SIGKILL')
+  await child.ended
+  const [abandoned, foreign] = [7, 8].map((id) => `${channel.pid}-${id}-${channel.folderKey}`)
+  const server = createServer().listen(registerSocket(foreign))
+  t.teardown(() => (server.close(), unregisterSocket(foreign)))
+  await once(server, 'listening')
+  await until('the abandoned socket is removed', () => (listChannels(), !socketNames().includes(abandoned)))
+  t.ok(socketNames().includes(foreign))
 })
