@@ -29,7 +29,8 @@ t.test('a test cluster injects each fault with its direction', async (t) => {
   const injected = async (action, target, options = {}) => {
     const faults = []
     const node = (id) => [id, { quorum: { epoch: id }, faults: { inject: ([fault]) => faults.push({ id, ...fault }) } }]
-    await act({ ids: [1, 2, 3], running: new Map([1, 2, 3].map(node)) }, action, target, options)
+    const nodes = { ids: [1, 2, 3], running: new Map([1, 2, 3].map(node)), faultRoles: new Map() }
+    await act({ ...nodes, isVoter: () => true, stateOf: () => 'running' }, action, target, options)
     return faults
   }
   for (const kind of faultsIn('command', 'testCluster').filter((name) => 'fault' in faultTable[name]))
