@@ -355,6 +355,25 @@ export interface MetadataStore {
    * the end offset of the snapshot.
    */
   saveSnapshot(snapshot: MetadataSnapshot, startOffset: Offset): Promise<void>
+  readonly events: EventPages
+}
+
+/** A page with the events of the metadata entries [from, to). `startsAt` is the time of the first entry, or -1. */
+export interface EventPage {
+  readonly from: Offset
+  readonly to: Offset
+  readonly startsAt: number
+  readonly bytes: number
+}
+
+/** The stored events, which outlast their entries. */
+export interface EventPages {
+  /** Returns all pages in the order of their offsets. */
+  list(): Promise<readonly EventPage[]>
+  /** Returns undefined if the page is no longer stored. */
+  read(page: EventPage): Promise<string | undefined>
+  /** Applies the change atomically, and flushes it. */
+  replace(removed: readonly EventPage[], added: readonly { page: EventPage; content: string }[]): Promise<void>
 }
 
 /** The identity of a data directory. */

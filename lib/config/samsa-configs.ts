@@ -131,6 +131,18 @@ export const samsaConfigs = {
     'false',
     'Whether plaintext listeners send cached batches with sendfile, without verifying their checksums. It needs Linux and Node.js 26.15 or later.',
   ),
+  'samsa.events.retention.ms': define(
+    'long',
+    '604800000',
+    'Minimum time for which a node keeps the events that `samsa events` and `samsa explain` show, unless they exceed `samsa.events.retention.bytes`.',
+    { min: 0 },
+  ),
+  'samsa.events.retention.bytes': define(
+    'long',
+    '16777216',
+    'Maximum size of the events that a node keeps. The events of the latest change are kept even if they are larger.',
+    { min: 0, max: 268435456 },
+  ),
   'samsa.scrub.bytes.per.second': define(
     'long',
     '5242880',

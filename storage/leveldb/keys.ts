@@ -18,6 +18,7 @@ export const table = {
   producerChunk: 'R',
   metadataEntry: 'M',
   metadataSnapshot: 'T',
+  eventPage: 'E',
   highWatermark: 'W',
   aborted: 'A',
   scrubProgress: 'V',

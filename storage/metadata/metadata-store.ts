@@ -16,6 +16,7 @@ import {
 import { keyPart, table, tableKey } from '../leveldb/keys.ts'
 import { encodeValue, decodeValue } from '../leveldb/value-codec.ts'
 import {
+  type EventPages,
   type Lineage,
   type MetadataEntry,
   type MetadataSnapshot,
@@ -24,6 +25,7 @@ import {
   type QuorumState,
   StorageError,
 } from '../types.ts'
+import { storedEventPages } from './event-pages.ts'
 
 /** Maximum number of deletions in one write. */
 const deletionsPerWrite = 5_000
@@ -68,6 +70,7 @@ function savedState({ epoch, votedFor, votedForDirectory, recovering }: QuorumSt
 
 /** The metadata log, its snapshot and the vote of one node. */
 export class StoredMetadata implements MetadataStore {
+  readonly events: EventPages
   readonly #database: Database
   readonly #writer: IndexWriter
   /**
@@ -81,6 +84,7 @@ export class StoredMetadata implements MetadataStore {
   private constructor(database: Database, writer: IndexWriter) {
     this.#database = database
     this.#writer = writer
+    this.events = storedEventPages(database, writer)
   }
 
   /** Opens the metadata log and verifies all entries, so that corruption is detected before anything relies on them. */

@@ -61,7 +61,7 @@ t.test('pages of partition history are combined, oldest first, up to the event l
 })
 
 t.test('paging through partition history ends even if a node returns the same page again', async (t) => {
-  const fake = new FakeCluster(2)
+  const fake = new FakeCluster(1)
   let requests = 0
   fake.intercept(describePartitionHistory, () => (requests++, response([deleted(7)], true)))
   t.equal((await describeHistory(fake.client({ bootstrap }), query, 5000)).events.length, 2)
@@ -69,7 +69,7 @@ t.test('paging through partition history ends even if a node returns the same pa
 })
 
 t.test('unknown values in a partition history event become null, and an unknown event kind throws', async (t) => {
-  const fake = new FakeCluster(2)
+  const fake = new FakeCluster(1)
   const none = {
     leader: -2,
     replicas: null,

@@ -59,6 +59,7 @@ export const describingSteps: Steps = {
   BackupMetadata: toAll(schemas.backupMetadata),
   DescribeNode: toAll(schemas.describeNode, { nodeId: 1 }),
   DescribeTrends: toAll(schemas.describeTrends),
+  DescribeEvents: toAll(schemas.describeEvents, { fromOffset: 0 }),
   DescribeCluster: toAll(schemas.describeCluster, { includeClusterAuthorizedOperations: true }),
   DescribeQuorum: toAll(schemas.describeQuorum, {
     topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }],

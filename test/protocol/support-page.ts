@@ -110,6 +110,7 @@ const purposes: Readonly<Record<number, string>> = {
   10044: 'Restores the SCRAM credential of a user.',
   10050: 'Returns the versions, configs, metrics, elections and log of a node (`samsa debug bundle`).',
   10051: 'Returns the growth of the replicas, and for how long brokers have been fenced (`samsa status`).',
+  10052: 'Returns the events or the records of the metadata log (`samsa events`).',
 }
 
 function ownRow(api: ApiSchema): string {

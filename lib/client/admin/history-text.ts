@@ -11,6 +11,8 @@ export interface EventText {
 
 type Changed = Extract<HistoryEvent, { readonly kind: 'changed' }>
 
+type Leadership = Pick<PartitionState, 'leader'>
+
 /** Describes a sequence of events, tracking each partition's previous leader epoch. */
 export function describeEvents(
   events: readonly HistoryEvent[],
@@ -127,8 +129,8 @@ function onlyOne(ids: readonly number[]): number | undefined {
 }
 
 /** Describes the cause of a change. `subject` is the node that the line already names, so it is referred to as "it". */
-function causeOf(
-  { reason, because, fencing, before }: Changed,
+export function causeOf(
+  { reason, because, fencing, before }: Pick<Changed, 'reason' | 'because' | 'fencing'> & { before: Leadership },
   subject: number | undefined,
   left: readonly number[],
   joined: readonly number[],

@@ -4,6 +4,7 @@ import type { ResponseOf } from '../../protocol/schema.ts'
 import { describePartitionHistory as describePartitionHistoryApi } from '../../protocol/schemas/10002-describe-partition-history.ts'
 import type { Cluster } from '../cluster.ts'
 import { ResponseError, checkCode, ClientError, shouldRetry } from '../errors.ts'
+import { askEveryBroker, optionalRequest } from './every-broker.ts'
 
 /** An offset in the metadata log and its timestamp, which is -1 if it is unknown. */
 export interface MetadataPosition {
@@ -78,7 +79,7 @@ export interface TopicHistory {
   readonly events: readonly HistoryEvent[]
   /** Older events were omitted because of `maxEvents`. */
   readonly isCutOff: boolean
-  /** The start of the node's metadata log, or null if the log is empty. */
+  /** The position from which the history is complete, or null if the metadata log is empty. */
   readonly logStart: MetadataPosition | null
   readonly partitions: readonly CurrentPartition[]
   readonly minInsyncReplicas: number
@@ -102,28 +103,58 @@ const maxClosed = 3
 
 /**
  * Fetches all pages of a topic's history from one broker, and starts over on another if that broker fails. Brokers
- * other than Samsa close the connection; see `isHistoryUnsupported`.
+ * other than Samsa close the connection; see `isHistoryUnsupported`. `source` provides that broker.
  */
-export async function describeHistory(cluster: Cluster, query: HistoryQuery, timeoutMs: Millis): Promise<TopicHistory> {
+export async function describeHistory(
+  cluster: Cluster,
+  query: HistoryQuery,
+  timeoutMs: Millis,
+  source: Cluster = cluster,
+): Promise<TopicHistory> {
   let closed = 0
-  return cluster.retry(
+  const history = await source.retry(
     timeoutMs,
-    () => fetchPages(cluster, query, timeoutMs),
+    async () => fetchPages(await source.anyBroker(), query, timeoutMs),
     (error) => {
       if (error instanceof ClientError && error.kind === 'closed') closed++
       return closed < maxClosed && shouldRetry(error)
     },
   )
+  return withOlderEvents(cluster, query, history)
+}
+
+/** A broker that was down for hours lacks the events of that time, which are the ones that explain its absence. */
+async function withOlderEvents(cluster: Cluster, query: HistoryQuery, history: TopicHistory): Promise<TopicHistory> {
+  const start = history.logStart?.offset ?? 0
+  const newer = history.events.filter(({ offset }) => offset >= start)
+  const rest = { ...query, maxEvents: query.maxEvents - newer.length }
+  if (start === 0 || rest.maxEvents <= 0) return history
+  const others = await askEveryBroker(cluster, async (connection) =>
+    connection.address === history.answeredBy
+      ? []
+      : [await fetchPages(connection, rest, optionalRequest.timeoutMs, start)],
+  ).catch(() => [])
+  const all = [history, ...others]
+  const byPlace = new Map(all.flatMap(({ events }) => events.map((event) => [placeOf(event), event] as const)))
+  const older = [...byPlace.values()].filter(({ offset }) => offset < start).sort((a, b) => a.offset - b.offset)
+  const [logStart = null] = all.flatMap((part) => part.logStart ?? []).sort((a, b) => a.offset - b.offset)
+  const isCutOff = older.length > rest.maxEvents || all.some((part) => part.isCutOff)
+  return { ...history, events: [...older.slice(-rest.maxEvents), ...newer], logStart, isCutOff }
+}
+
+/** Identifies an event. All brokers derive the same events. */
+function placeOf(event: HistoryEvent): string {
+  return `${event.offset} ${event.kind} ${'partition' in event ? event.partition : 'name' in event ? event.name : ''}`
 }
 
 async function fetchPages(
-  cluster: Cluster,
+  connection: Awaited<ReturnType<Cluster['broker']>>,
   { topic, partition = -1, since, maxEvents }: HistoryQuery,
   timeoutMs: Millis,
+  before: Offset = -1,
 ): Promise<TopicHistory> {
-  const connection = await cluster.anyBroker()
   const events: HistoryEvent[] = []
-  let beforeOffset = -1
+  let beforeOffset = before
   let first: Page | undefined
   for (;;) {
     const input = { topic, partition, sinceMs: since, beforeOffset, maxEvents: maxEvents - events.length }

@@ -37,6 +37,7 @@ const describingApis: ReadonlySet<string> = new Set([
   'DescribePartitionHistory',
   'BackupMetadata',
   'DescribeTrends',
+  'DescribeEvents',
 ])
 
 /**

@@ -226,7 +226,7 @@ const recordTypes = {
   noOp: [11, message({})],
   /**
    * The voter set from this entry onward. It takes effect on a replica as soon as it is in that replica's log
-   * (KIP-853). It is always the only record in its entry.
+   * (KIP-853). It is always the first record of its entry, and only extensions follow it.
    */
   voters: [
     12,
@@ -287,10 +287,3 @@ export type PartitionRecord = RecordOf<'partition'>
 
 /** A partition has changed. */
 export type PartitionChangeRecord = RecordOf<'partitionChange'>
-
-/** The mutable fields of a partition, each of which is undefined if unknown. */
-export type PartitionState = {
-  readonly [K in 'leader' | 'replicas' | 'isr' | 'elr' | 'lastKnownElr' | 'addingReplicas' | 'removingReplicas']:
-    | PartitionRecord[K]
-    | undefined
-}

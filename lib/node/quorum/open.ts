@@ -55,6 +55,7 @@ export async function openQuorum(options: OpenOptions, deps: OpenDeps): Promise<
       maxSnapshotChunkBytes: config['controller.quorum.fetch.snapshot.max.bytes'],
       snapshotBytes: config['metadata.log.max.record.bytes.between.snapshots'],
       snapshotIntervalMs: config['metadata.log.max.snapshot.interval.ms'],
+      eventRetention: { ms: config['samsa.events.retention.ms'], bytes: config['samsa.events.retention.bytes'] },
     },
     deps,
   )

@@ -58,6 +58,7 @@ export interface NodeQuorum extends Quorum {
   /** The connections to the other nodes. The handlers keep the view up to date. */
   readonly peerView: Pick<PeerView, 'peers' | 'lossOf'>
   readonly detours: Pick<Detours, 'sendAll'>
+  readonly events: MetadataReplica['events']
   /** The status of the local replica. */
   raftStatus(): RaftStatus
   /** Describes the quorum without a request. Returns undefined unless this node is the active controller. */
@@ -205,6 +206,10 @@ export class ClusterQuorum implements NodeQuorum {
       logEndOffset,
       voters: voters.map((voter) => ({ ...voter, reachable: isReachable(voter.id) })),
     }
+  }
+
+  get events(): MetadataReplica['events'] {
+    return this.#deps.replica.events
   }
 
   history(from: Offset): AsyncIterable<HistoryEntry> {

@@ -3,6 +3,7 @@ import type { BrokerConfig } from '../../config/resolve.ts'
 import type { EpochId } from '../../common/epoch-ids.ts'
 import type { Millis, Uuid } from '../../common/ids.ts'
 import type { Clock, Logger, Random } from '../../common/deps.ts'
+import type { EventRetention } from '../events/event-history.ts'
 import type { Peers } from '../rpc/types.ts'
 import type { RaftOptions } from '../../../raft/options.ts'
 import type { Voter } from '../../../raft/replica.ts'
@@ -69,6 +70,7 @@ export interface ReplicaOptions {
   readonly snapshotBytes?: number
   /** A snapshot is taken after this time if there are new entries; 0: never. */
   readonly snapshotIntervalMs?: Millis
+  readonly eventRetention?: EventRetention
   /** Checks the invariants of the core after every event, for tests. */
   readonly checksInvariants?: boolean
 }

@@ -1,5 +1,6 @@
 /** The interface of a replica of the metadata log. */
 import type { Epoch, Millis, NodeId, Offset, Ticks } from '../../common/ids.ts'
+import type { EventHistory } from '../events/event-history.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { ReplayResult } from '../metadata/replay.ts'
 import type { VoterChangeResult } from '../../../raft/membership.ts'
@@ -40,6 +41,7 @@ export interface MetadataReplica {
   silentMs(replica: { readonly silentTicks: Ticks }): Millis
   /** Calls `listener` after committed entries are replayed, in order. One call may cover several entries. */
   subscribe(listener: MetadataListener): () => void
+  readonly events: Pick<EventHistory, 'read'>
   /** See `Quorum.history`. */
   history(from: Offset): AsyncIterable<HistoryEntry>
   /** Calls `listener` after a change of role, epoch, leader, voters or `isActive`. */

@@ -4,9 +4,9 @@
  * replayed.
  */
 import { assert } from '../../common/assert.ts'
-import type { EpochId } from '../../common/epoch-ids.ts'
-import type { Epoch, Millis, NodeId, Offset, Ticks, Timestamp } from '../../common/ids.ts'
+import type { Epoch, Millis, NodeId, Offset, Ticks } from '../../common/ids.ts'
 import type { Timer } from '../../common/deps.ts'
+import { EventHistory } from '../events/event-history.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Payload, PeerIdentity } from '../rpc/types.ts'
 import type { VoterChangeResult } from '../../../raft/membership.ts'
@@ -17,10 +17,10 @@ import { readHistory } from './history.ts'
 import { LogLineage } from './lineage.ts'
 import { LogWriter } from './log-writer.ts'
 import { MetadataLoader } from './metadata-loader.ts'
+import { OwnEntries } from './own-entries.ts'
 import { type LogView, PendingCommits } from './pending-commits.ts'
 import { type Delivery, RaftReceiver } from './raft-receiver.ts'
 import { RaftSender } from './raft-sender.ts'
-import { encodeRecords } from './record-codec.ts'
 import {
   defaultReplicaTimes,
   raftOptions,
@@ -38,6 +38,7 @@ const defaultFetchBytes = 1 << 20
 const defaultSnapshotChunkBytes = 1 << 20
 const defaultSnapshotBytes = 20 << 20
 const defaultCacheBytes = 4 << 20
+const defaultEventRetention = { ms: Infinity, bytes: 16 << 20 }
 /** Proposals are rejected while more than this many bytes of entries are waiting in memory. */
 const maxPendingBytes = 64 << 20
 /** Timeouts run this many times faster until the replica has found its first leader, which speeds up startup. */
@@ -54,12 +55,13 @@ export async function openReplica(options: ReplicaOptions, deps: ReplicaDeps): P
 
 class Replica implements MetadataReplica {
   readonly #self: Voter
-  readonly #epochId: EpochId
   readonly #deps: ReplicaDeps
   readonly #checksInvariants: boolean
   readonly #raft: Raft
   readonly #cache: EntryCache
   readonly lineage: LogLineage
+  readonly events: EventHistory
+  readonly #ownEntries: OwnEntries
   readonly #loader: MetadataLoader
   readonly #snapshots: Snapshots
   readonly #sender: RaftSender
@@ -70,8 +72,6 @@ class Replica implements MetadataReplica {
   #hasKnownLeader = false
   #state: 'open' | 'closed' | 'failed' = 'open'
   #drainState: 'idle' | 'scheduled' | 'running' | 'again' = 'idle'
-  /** The last epoch and the last voter set offset for which `#encodeOwnEntries` has created the bytes. */
-  #encoded = { epoch: -1, voterSet: -1 }
   readonly #tickMs: number
   readonly #steadyWakeupMs: number
   #tickedMs: number
@@ -87,13 +87,16 @@ class Replica implements MetadataReplica {
     const lineage = new LogLineage(raft.log, store)
     const onFailure = (error: unknown): void => this.#fail(error)
     this.#self = self
-    this.#epochId = options.epochId
     this.lineage = lineage
     this.#deps = deps
     this.#checksInvariants = options.checksInvariants ?? false
     this.#raft = raft
     this.#cache = cache
     this.#statusChanges = new StatusChanges(logger)
+    const onEpoch = (epoch: Epoch): void => lineage.logChanged([{ epoch, id: options.epochId }])
+    this.#ownEntries = new OwnEntries({ nodeId: self.id, raft, cache, clock, onEpoch })
+    const { eventRetention = defaultEventRetention } = options
+    this.events = new EventHistory(eventRetention, { pages: store.events, clock, turns, logger, log: this }, image)
     this.#writer = new LogWriter(
       {
         raft,
@@ -148,6 +151,7 @@ class Replica implements MetadataReplica {
         logger,
         turns,
         onFailure,
+        beforeSave: () => this.events.save(),
         mayCompact: (endOffset) => this.#mayCompact(endOffset),
         inTurn: (job) => this.#writer.enqueue(job),
         compacted: (endOffset, startOffset) => this.#raft.compacted(endOffset, startOffset),
@@ -262,10 +266,12 @@ class Replica implements MetadataReplica {
   }
 
   connected(nodeId: NodeId): void {
+    this.#ownEntries.observe(nodeId, 'connected')
     this.#raft.connected(nodeId)
   }
 
   disconnected(nodeId: NodeId): void {
+    this.#ownEntries.observe(nodeId, 'connectionLost')
     this.#do(() => this.#raft.disconnected(nodeId))
   }
 
@@ -284,6 +290,7 @@ class Replica implements MetadataReplica {
     const error = new LeadershipLostError(reason)
     this.#pendingCommits.close(error)
     this.#loader.close(error)
+    this.events.close()
   }
 
   #fail(error: unknown): void {
@@ -301,6 +308,7 @@ class Replica implements MetadataReplica {
   #step({ from, message, lineage, downloaded }: Delivery): void {
     this.#do(() => {
       const before = this.#raft.log.snapshot
+      if (message.type === 'endEpochRequest') this.#ownEntries.observe(from.id, 'resigned')
       this.#raft.step(from, message)
       if (downloaded === undefined || this.#raft.log.snapshot === before) {
         if (this.#raft.role.kind !== 'leader') this.lineage.logChanged(lineage)
@@ -309,6 +317,7 @@ class Replica implements MetadataReplica {
       this.lineage.snapshotInstalled(lineage)
       const { snapshot, image } = downloaded
       this.#writer.installed(snapshot)
+      this.events.installed(image)
       this.#loader.install(image)
       const { endOffset, epoch, bytes } = snapshot
       this.#deps.logger.info(
@@ -322,7 +331,7 @@ class Replica implements MetadataReplica {
     if (this.#state !== 'open') return { kind: 'notLeader', leader: undefined }
     return this.#change(() => {
       const result = change()
-      this.#encodeOwnEntries()
+      this.#ownEntries.update()
       this.#scheduleDrain()
       return result
     })
@@ -380,7 +389,7 @@ class Replica implements MetadataReplica {
 
   #drainOnce(): void {
     for (;;) {
-      this.#encodeOwnEntries()
+      this.#ownEntries.update()
       const ready = this.#raft.ready()
       if (ready === undefined) break
       for (const envelope of ready.messages) this.#sender.send(envelope)
@@ -400,34 +409,18 @@ class Replica implements MetadataReplica {
     this.#snapshots.takeIfDue(this.#loader.image)
   }
 
-  /** Creates the bytes of the entries that the core appends itself: the start of an epoch, and voter sets. */
-  #encodeOwnEntries(): void {
-    const { role, log, epoch } = this.#raft
-    if (role.kind !== 'leader') return
-    const { offset, voters } = log.voterSet
-    const { epochStartOffset } = role
-    const now = this.#deps.clock.now()
-    if (this.#encoded.epoch !== epoch) {
-      this.#encoded = { epoch, voterSet: epochStartOffset }
-      this.lineage.logChanged([{ epoch, id: this.#epochId }])
-      const bytes = offset === epochStartOffset ? encodeVoters(voters, now) : encodeRecords([{ type: 'noOp' }], now)
-      this.#cache.put(epochStartOffset, { epoch, bytes, replayed: undefined })
-    }
-    if (offset <= this.#encoded.voterSet) return
-    this.#encoded.voterSet = offset
-    this.#cache.put(offset, { epoch, bytes: encodeVoters(voters, now), replayed: undefined })
-  }
-
   #mayCompact(endOffset: Offset): { readonly previousEnd: Offset; readonly logStart: Offset } | undefined {
     const { log } = this.#raft
     const previousEnd = log.snapshot?.endOffset ?? 0
-    return endOffset <= previousEnd || endOffset > log.durableEndOffset
+    // A replica that is closing no longer saves the events that the snapshot would replace.
+    return endOffset <= previousEnd || endOffset > log.durableEndOffset || this.#state !== 'open'
       ? undefined
       : { previousEnd, logStart: log.startOffset }
   }
 
   #onReplayed(entries: number, bytes: number): void {
     this.#snapshots.applied(entries, bytes)
+    this.events.replayed(bytes)
     // Drain again, because `isActive` depends on how far the log has been replayed.
     this.#scheduleDrain()
   }
@@ -490,8 +483,4 @@ class Replica implements MetadataReplica {
     const { kind } = this.#raft.role
     return !this.#hasKnownLeader && (kind === 'unattached' || kind === 'prospective')
   }
-}
-
-function encodeVoters(voters: readonly Voter[], timestamp: Timestamp): Uint8Array {
-  return encodeRecords([{ type: 'voters', voters, offset: undefined }], timestamp)
 }

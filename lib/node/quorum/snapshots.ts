@@ -34,6 +34,8 @@ export interface SnapshotDeps {
    * Returns the end of the previous snapshot and the log start, or undefined if no snapshot may end at `endOffset` yet.
    */
   readonly mayCompact: (endOffset: Offset) => { readonly previousEnd: Offset; readonly logStart: Offset } | undefined
+  /** Saves what must outlast the entries that a snapshot replaces. */
+  readonly beforeSave: () => Promise<void>
   /** Runs `job` between two writes to the log. */
   readonly inTurn: (job: () => Promise<void>) => Promise<void>
   readonly compacted: (endOffset: Offset, startOffset: Offset) => void
@@ -79,7 +81,8 @@ export class Snapshots {
   async #take(image: MetadataImage): Promise<void> {
     const { store, turns, inTurn, mayCompact, compacted, logger } = this.#deps
     const { endOffset, epoch } = image
-    const bytes = await turns.complete('taking a metadata snapshot', encodeSnapshot(image))
+    const encoding = turns.complete('taking a metadata snapshot', encodeSnapshot(image))
+    const [bytes] = await Promise.all([encoding, this.#deps.beforeSave()])
     await inTurn(async () => {
       // A newer snapshot may have been installed in the meantime.
       const log = mayCompact(endOffset)

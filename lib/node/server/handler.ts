@@ -12,6 +12,7 @@ import type { Turns } from '../../io/turns.ts'
 import type { Broker, OffsetLookup, OffsetResult } from '../broker/types.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import type { ApiSchema, Decoded, Encodable, Fields } from '../../protocol/schema.ts'
+import type { EventHistory } from '../events/event-history.ts'
 import type { ChangeOrigin, Quorum } from '../quorum/types.ts'
 import type { FetchSessions } from './apis/shared/fetch-sessions.ts'
 import type { Session } from './interception/session.ts'
@@ -74,6 +75,7 @@ export interface Services {
   readonly quorum: Quorum
   /** Catches up with the active controller, and returns whether this broker has replayed its changes. */
   readonly confirmMetadata: (timeoutMs: Millis, origin?: ChangeOrigin) => Promise<boolean>
+  readonly metadataEvents: Pick<EventHistory, 'read'>
   readonly broker: Broker
   readonly fetchSessions: FetchSessions
   /** Returns the tracked activity of a group and of the given clients. */

@@ -57,7 +57,7 @@ t.test('a request is relayed only if its response does not depend on the broker 
     ElectLeaders AlterPartitionReassignments ListPartitionReassignments DescribeClientQuotas AlterClientQuotas
     DescribeUserScramCredentials AlterUserScramCredentials UpdateFeatures UnregisterBroker ListConfigResources
     DescribeTopicPartitions AddRaftVoter RemoveRaftVoter TransferLeadership DescribePartitionHistory DescribeForks
-    BackupMetadata RestoreCredential`.split(/\s+/)
+    BackupMetadata RestoreCredential DescribeEvents`.split(/\s+/)
   const topic = { resourceType: 2, resourceName: 'orders' }
   t.strictSame(relayed([topic, { resourceType: 4, resourceName: '' }]).sort(), [...others, ...configApis].sort())
   t.strictSame(relayed([topic, { resourceType: 8, resourceName: '1' }]).sort(), others.sort())

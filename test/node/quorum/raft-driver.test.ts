@@ -282,7 +282,7 @@ function snapshotsWith(options, { logStart = 1, reached = () => {} } = {}) {
   const compacted = (end, start) => events.push(`compacted ${start}-${end}`)
   const mayCompact = () => (log.hasNewerSnapshot ? undefined : { previousEnd: 3, logStart })
   const inTurn = (job) => (reached('waiting for the disk'), job())
-  const deps = { store, clock, logger: silentLogger, turns, mayCompact, inTurn, compacted }
+  const deps = { store, clock, logger: silentLogger, turns, mayCompact, inTurn, compacted, beforeSave: turn }
   const snapshots = new Snapshots({ afterBytes: 100, afterMs: 0, chunkBytes: 2, ...options }, deps)
   return { snapshots, store, clock, events, log, check: () => snapshots.takeIfDue({ ...emptyImage, ...snapshotId }) }
 }

@@ -75,9 +75,9 @@ t.test('a single voter starts its election immediately, and marks its epochs wit
     { epoch: 1, startOffset: 0, id: 77 },
     { epoch: 2, startOffset: 1, id: 78 },
   ])
-  t.strictSame(await historyOf(second), ['0 voters', '1 noOp'])
+  t.strictSame(await historyOf(second), ['0 voters,extension', '1 noOp,extension'])
   await Promise.all([second.store.saveSnapshot(undefined, 1), second.clock.pass(1)])
-  t.strictSame(await historyOf(second), ['1 noOp'], 'the history starts where the store does')
+  t.strictSame(await historyOf(second), ['1 noOp,extension'], 'the history starts where the store does')
 })
 
 t.test('a leader is active, and a commit is complete, only once the entries are replayed', async (t) => {
@@ -294,7 +294,7 @@ t.test('a leader writes one entry for the start of its epoch, and one for each v
   const node = await openActive()
   node.replica.updateVoter(moved)
   await node.clock.pass(100)
-  t.strictSame(await historyOf(node), ['0 voters', '1 voters'])
+  t.strictSame(await historyOf(node), ['0 voters,extension', '1 voters'])
 })
 
 t.test('listeners are not notified while nothing changes, and the log names the voters', async (t) => {

@@ -30,6 +30,7 @@ export class SimulatedStore implements MetadataStore {
   readonly lostEntries: boolean
   readonly #clock: Clock
   readonly #delayMs: () => number
+  readonly events = { list: async () => [], read: async () => undefined, replace: async () => undefined }
   hanging = false
   /** Additional latency of writes. */
   slowMs = 0

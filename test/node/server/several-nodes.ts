@@ -21,6 +21,7 @@ import type {
 } from '../../../lib/node/coordinator/groups/requests.ts'
 import { emptyImage, type MetadataImage } from '../../../lib/node/metadata/image.ts'
 import type { MetadataRecord } from '../../../lib/node/metadata/records.ts'
+import { EventHistory } from '../../../lib/node/events/event-history.ts'
 import { replay } from '../../../lib/node/metadata/replay.ts'
 import type { Logger } from '../../../lib/common/deps.ts'
 import { silentLogger } from '../../../lib/node/start/process/logger.ts'
@@ -266,6 +267,11 @@ export class NodeOfSeveral {
       clusterId: 'cluster-AAAAAAAAAAAAAA',
       config: configOf({ listeners: 'PLAINTEXT://127.0.0.1:9092', ...configs }),
       quorum: this.quorum,
+      metadataEvents: new EventHistory(
+        { ms: Infinity, bytes: Infinity },
+        { log: this.quorum, pages: { list: async () => [] }, turns: new Turns(systemClock), logger: this.#logger },
+        emptyImage,
+      ),
       confirmMetadata: () => this.quorum.request({ kind: 'deleteTopics', topicIds: [] }).then(() => true),
       broker: elsewhere(this.replicas, this.groups, this.transactions),
       fetchSessions: new FetchSessions(100, 1000, { below: () => 7, uuid: () => this.#uuid() }),

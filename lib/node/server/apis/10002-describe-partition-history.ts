@@ -1,20 +1,15 @@
 /**
  * DescribePartitionHistory (10002), version 0, a Samsa extension. Returns the events in the metadata log that led to
- * the current state of a topic's partitions. Any node can serve it. Requests scan the log one at a time, and a scan
+ * the current state of a topic's partitions. Any node can serve it. Requests scan the events one at a time, and a scan
  * stops when its client disconnects.
  */
 import { unreachable } from '../../../common/assert.ts'
 import { ApiError, errorCode } from '../../../common/errors.ts'
 import { zeroUuid } from '../../../common/ids.ts'
+import type { LogPosition } from '../../../common/metadata-events.ts'
 import { topicConfig } from '../../../config/effective.ts'
 import { configKey, type MetadataImage, type TopicImage } from '../../metadata/image.ts'
-import {
-  type HistoryResult,
-  type LogPosition,
-  type PartitionEvent,
-  PartitionHistory,
-} from '../../metadata/partition-history.ts'
-import type { PartitionState } from '../../metadata/records.ts'
+import { type HistoryResult, type PartitionEvent, PartitionHistory } from '../../events/partition-history.ts'
 import { describePartitionHistory } from '../../../protocol/schemas/10002-describe-partition-history.ts'
 import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
@@ -28,7 +23,7 @@ type Response = ResponseInput<typeof describePartitionHistory>
 
 /** Maximum number of events in one response. */
 const maxEvents = 2000
-/** Maximum number of pending requests, including the one that is reading the log. */
+/** Maximum number of pending requests, including the one that is reading the events. */
 const maxPending = 16
 const { name: api } = describePartitionHistory
 
@@ -90,27 +85,24 @@ async function describeHistory(services: Services, request: Request, signal: Abo
 }
 
 async function read(
-  { quorum, turns }: Services,
+  { metadataEvents, turns }: Services,
   image: MetadataImage,
   request: Request,
   signal: AbortSignal,
 ): Promise<HistoryResult> {
   const { topic, partition, sinceMs, beforeOffset, maxEvents: requestedEvents } = request
-  const history = new PartitionHistory(
-    {
-      topic,
-      partition: partition < 0 ? undefined : partition,
-      since: sinceMs,
-      before: beforeOffset < 0 ? undefined : beforeOffset,
-      maxEvents: Math.max(1, Math.min(requestedEvents, maxEvents)),
-    },
-    image,
-  )
-  for await (const entry of quorum.history(0)) {
+  const history = new PartitionHistory({
+    topic,
+    partition: partition < 0 ? undefined : partition,
+    since: sinceMs,
+    before: beforeOffset < 0 ? undefined : beforeOffset,
+    maxEvents: Math.max(1, Math.min(requestedEvents, maxEvents)),
+  })
+  for await (const { events } of metadataEvents.read(0)) {
     if (signal.aborted) break
-    await turns.complete(api, history.add(entry))
+    await turns.complete(api, history.add(events.filter(({ offset }) => offset < image.endOffset)))
   }
-  return turns.complete(api, history.finish())
+  return history.finish(image.topicsByName.has(topic))
 }
 
 type CurrentState = Pick<Response, 'partitions' | 'brokers' | 'minInsyncReplicas'>
@@ -130,7 +122,7 @@ function* currentState(
   return {
     partitions: yield* mapSteps(partitions, (partitionImage) => ({
       partition: partitionImage.partition,
-      state: stateFields(partitionImage),
+      state: partitionImage,
       leaderEpoch: partitionImage.leaderEpoch,
       partitionEpoch: partitionImage.partitionEpoch,
       leaderSince: history.leaderSince.get(partitionImage.partition) ?? unknownPosition,
@@ -158,64 +150,15 @@ function* currentState(
 
 const unknownPosition: LogPosition = { offset: -1, timestamp: -1 }
 
-function stateFields({ leader, replicas, isr, elr, lastKnownElr, addingReplicas, removingReplicas }: PartitionState) {
-  return {
-    leader: leader ?? -2,
-    replicas: replicas ?? null,
-    isr: isr ?? null,
-    elr: elr ?? null,
-    lastKnownElr: lastKnownElr ?? null,
-    addingReplicas: addingReplicas ?? null,
-    removingReplicas: removingReplicas ?? null,
-  }
-}
-
 function eventFields(event: PartitionEvent): Response['events'][number] {
-  const { offset, timestamp, kind, topicId } = event
-  const position = { offset, timestamp, kind, topicId }
-  switch (kind) {
+  switch (event.kind) {
     case 'created':
-      return {
-        ...position,
-        partition: event.partition,
-        leaderEpoch: event.leaderEpoch,
-        after: stateFields(event.after),
-      }
-    case 'changed': {
-      const {
-        partition,
-        leaderEpoch,
-        partitionEpoch,
-        before,
-        after,
-        reason = null,
-        because = -1,
-        fencing = null,
-        election = null,
-      } = event
-      return {
-        ...position,
-        partition,
-        leaderEpoch,
-        partitionEpoch,
-        before: stateFields(before),
-        after: stateFields(after),
-        reason,
-        because,
-        fencing,
-        election,
-      }
-    }
+    case 'changed':
+      return { ...event, because: event.because ?? -1 }
     case 'deleted':
-      return position
+      return event
     case 'configured':
-      return {
-        ...position,
-        topicId: zeroUuid,
-        configScope: event.scope,
-        configName: event.name,
-        configValue: event.value ?? null,
-      }
+      return { ...event, topicId: zeroUuid, configScope: event.scope, configName: event.name, configValue: event.value }
     default:
       return unreachable(event)
   }

@@ -96,6 +96,7 @@ import { restoreRecordsApi } from './10043-restore-records.ts'
 import { restoreCredentialApi } from './10044-restore-credential.ts'
 import { describeNodeApi } from './10050-describe-node.ts'
 import { describeTrendsApi } from './10051-describe-trends.ts'
+import { describeEventsApi } from './10052-describe-events.ts'
 
 type HandlerName = `${ApiName}Api`
 type CreateHandler = (services: Services) => ApiHandler
@@ -197,6 +198,7 @@ const handlers: Readonly<Record<HandlerName, CreateHandler>> = {
   restoreCredentialApi,
   describeNodeApi,
   describeTrendsApi,
+  describeEventsApi,
 }
 
 /** A handler for each API in schemas/index.ts. */

@@ -7,6 +7,7 @@ import {
   type CurrentPartition,
   type TopicHistory,
 } from '../../../client/admin/history.ts'
+import type { Cluster } from '../../../client/cluster.ts'
 import { describeEvents } from '../../../client/admin/history-text.ts'
 import { listStalledReplicas } from '../../../client/admin/stalled-replicas.ts'
 import { exit, Failure, failureOf, usageFailure } from '../../common/failure.ts'
@@ -53,14 +54,18 @@ async function explainTopic({ topic, partition }: TopicOrPartition, flags: Expla
   const startCommand = (id: number): string | undefined =>
     local.some((node) => node.id === id) ? `samsa chaos start ${id}${dirFlag(flags.dir)}` : undefined
   return withDiagnosedCluster(flags, async (cluster, timeoutMs) => {
+    if (topic === 'quorum' && partition === undefined && !(await hasTopic(cluster, topic, timeoutMs)))
+      return (await import('./quorum.ts')).explainQuorum(cluster, flags, timeoutMs)
     const since = flags.since ?? -1
     const query = { topic, partition, since, maxEvents: flags.max }
     const options = { timeoutMs, requiredFetch: 'recent', local } as const
     const { health, nodes, history } = await withHealth(cluster, options, async (observation) => ({
       ...observation,
-      history: await describeHistory(observation.client ?? cluster, query, timeoutMs).catch((error: unknown) => {
-        throw historyFailure(topic, error)
-      }),
+      history: await describeHistory(cluster, query, timeoutMs, observation.client ?? cluster).catch(
+        (error: unknown) => {
+          throw historyFailure(topic, error)
+        },
+      ),
     }))
     const { isCurrent } = health
     const transactions = isCurrent ? await longTransactions(cluster, { topic, partition }) : []
@@ -97,6 +102,11 @@ async function explainTopic({ topic, partition }: TopicOrPartition, flags: Expla
     warnOutdated(history, health)
     for (const line of problemLines(problems, clusterFlagsOf(target))) say(`  ${line}`)
   })
+}
+
+async function hasTopic(cluster: Cluster, name: string, timeoutMs: number): Promise<boolean> {
+  const { topics } = await cluster.retry(timeoutMs, () => cluster.metadata([name]))
+  return topics.some(({ partitions }) => partitions.length > 0)
 }
 
 function historyFailure(topic: string, error: unknown): Failure {

@@ -89,19 +89,15 @@ t.test('the partition history response includes the events, the current partitio
   ])
 })
 
-t.test('values that are no longer in the metadata log are encoded as null or as negative sentinels', async (t) => {
+t.test('positions that precede the history are encoded as negative sentinels', async (t) => {
   const node = failover()
   node.quorum.log.splice(0, 3)
-  const { events, partitions, logStart } = await request(node, { partition: 0 })
-  assertMatch(t, events[0], {
-    kind: 'changed',
-    leaderEpoch: 5,
-    before: { leader: -2, replicas: null, isr: null },
-    after: { leader: 2, replicas: null, isr: [2] },
+  const unknown = { offset: -1, timestamp: -1 }
+  assertMatch(t, await request(node, { partition: 1 }), {
+    events: [],
+    logStart: { offset: 5, timestamp: -1 },
+    partitions: [{ leaderSince: unknown, isrSince: unknown }],
   })
-  t.strictSame(logStart, { offset: 3, timestamp: 3000 })
-  assertMatch(t, (await request(node, { partition: 1 })).partitions, [{ leaderSince: { offset: -1, timestamp: -1 } }])
-  t.equal(partitions.length, 1)
 })
 
 t.test('events are paged, and the page size is limited', async (t) => {
@@ -130,8 +126,6 @@ t.test('unknown topics and partitions are reported as errors', async (t) => {
   })
   node.replay({ type: 'removeTopic', topicId })
   assertMatch(t, (await request(node)).events.at(-1), { kind: 'deleted' })
-  node.quorum.log.splice(0, 3)
-  assertMatch(t, await request(node), { errorCode: 3 }, 'the topic was deleted, and the log no longer has its name')
   node.topic('again', 'topicBAAAAAAAAAAAAAAAA', '1 1/1')
   node.replay({ type: 'removeTopic', topicId: 'topicBAAAAAAAAAAAAAAAA' })
   assertMatch(t, await request(node, { topic: 'again' }), {

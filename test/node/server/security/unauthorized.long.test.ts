@@ -117,6 +117,7 @@ const expected: Readonly<Record<ApiName, readonly string[]>> = {
   restoreCredential: [cluster],
   describeNode: [cluster],
   describeTrends: [cluster],
+  describeEvents: [],
   describeStalledReplicas: [topic],
   describeTraffic: [cluster],
   schemaRegistry: [topic],
@@ -171,6 +172,7 @@ const more: readonly Sample[] = [
   sample(schemas.backupMetadata, () => ({})),
   sample(schemas.describeNode, () => ({ nodeId: 1 })),
   sample(schemas.describeTrends, () => ({})),
+  sample(schemas.describeEvents, () => ({ fromOffset: 0 })),
   sample(schemas.restoreRecords, ({ name }) => ({
     topic: name,
     partition: 0,
