@@ -65,14 +65,15 @@ async function check(name: string, dir: string): Promise<string> {
     const startedAt = performance.now()
     const { stdout, stderr } = await samsa(`${command} --json`)
     seconds.set(dir, Math.round((performance.now() - startedAt) / 1000))
-    const { passed, worst, crashes } = JSON.parse(stdout || '{}')
-    if (passed !== (name === 'none'))
+    const { passed, result, reasons, worst, crashes } = JSON.parse(stdout || '{}')
+    if (result !== (name === 'none' ? 'passed' : 'failed'))
       await cp(dir, resolve('dist-test', `wrong-verdict-${name}-${Date.now()}`), {
         recursive: true,
         filter: (path) => !/\.sock$/.test(path),
       })
     if (passed === true) return 'passed'
     if (passed === undefined) return `no verdict: ${stderr.split('\n')[0]}`
+    if (result === 'inconclusive') return `inconclusive: ${reasons[0]}`
     return `failed (${worst?.kind ?? (crashes > 0 ? 'crash' : 'no recovery')})`
   } finally {
     await samsa('down --wipe --grace 0.1')
