@@ -80,9 +80,9 @@ export class PartitionHistory {
   readonly #brokers = new Map<NodeId, BrokerStatus>()
   readonly #leaderSince = new Map<number, LogPosition>()
   readonly #isrSince = new Map<number, LogPosition>()
-  #events: PartitionEvent[] = []
+  /** Most events are dropped again, so those of single partitions are only created for the result. */
+  #parts: { readonly offset: Offset; readonly count: number; events(): readonly PartitionEvent[] }[] = []
   #hasTopic = false
-  #isCutOff = false
   #logStart: LogPosition | undefined
 
   constructor(query: HistoryQuery) {
@@ -92,14 +92,18 @@ export class PartitionHistory {
   /** Adds all events of the next entries. */
   *add(events: readonly MetadataEvent[]): Steps {
     yield* forEachStep(events, (event) => this.#process(event))
-    if (this.#events.length >= 2 * this.#query.maxEvents) this.#events = this.#newest()
+    let count = 0
+    const last = this.#parts.findLast((part) => (count += part.count) > this.#query.maxEvents)
+    if (last === undefined) return
+    this.#parts = this.#parts.filter(({ offset }) => offset >= last.offset)
   }
 
   /** Returns the result. Changes of cluster configs are no history of a topic that has never existed. */
   finish(exists: boolean): HistoryResult {
+    const events = exists || this.#hasTopic ? this.#parts.flatMap((part) => part.events()) : []
     return {
-      events: exists || this.#hasTopic ? this.#newest() : [],
-      isCutOff: this.#isCutOff,
+      events: newest(events, this.#query.maxEvents),
+      isCutOff: events.length > this.#query.maxEvents,
       logStart: this.#logStart,
       brokers: this.#brokers,
       leaderSince: this.#leaderSince,
@@ -136,9 +140,9 @@ export class PartitionHistory {
   #topicChanged(position: LogPosition, { topic, topicId, change, changes }: TopicEvent): void {
     if (topic !== this.#query.topic) return
     // Configs from before the topic was created are not part of its history.
-    if (change === 'created' && !this.#hasTopic) this.#events = []
+    if (change === 'created' && !this.#hasTopic) this.#parts = []
     this.#hasTopic = true
-    if (change === 'deleted') this.#add({ ...position, kind: 'deleted', topicId })
+    if (change === 'deleted') this.#add(position, 1, () => [{ ...position, kind: 'deleted', topicId }])
     this.#partitionsChanged(position, { reason: null, because: null, fencing: null, changes })
   }
 
@@ -153,39 +157,46 @@ export class PartitionHistory {
     )
     if (selected === undefined) return
     this.#hasTopic = true
-    for (const change of partitionChangesOf(selected).sort((a, b) => a.partition - b.partition)) {
-      const { partition, before, after } = change
-      if (before?.leader !== after.leader) this.#leaderSince.set(partition, position)
-      if (before === null || !hasSameNodes(before.isr, after.isr)) this.#isrSince.set(partition, position)
-      this.#add(Object.assign(change, position, { reason, because, fencing }, before === null ? created : changed))
+    let count = 0
+    for (const { before, after, topics } of selected.changes) {
+      const isNewIsr = before === null || !hasSameNodes(before.isr, after.isr)
+      for (const [partition] of topics.flatMap(({ partitions }) => partitions)) {
+        if (before?.leader !== after.leader) this.#leaderSince.set(partition, position)
+        if (isNewIsr) this.#isrSince.set(partition, position)
+        count++
+      }
     }
+    this.#add(position, count, () =>
+      partitionChangesOf(selected)
+        .sort((a, b) => a.partition - b.partition)
+        .map((change) =>
+          Object.assign(change, position, { reason, because, fencing }, change.before ? changed : created),
+        ),
+    )
   }
 
   #configured(position: LogPosition, { resourceType, resourceName, name, value }: ConfigEvent): void {
     if (!electionConfigs.includes(name)) return
     const isTopic = resourceType === 'topic' && resourceName === this.#query.topic
     if (!isTopic && !(resourceType === 'broker' && resourceName === '')) return
-    this.#add({ ...position, kind: 'configured', scope: isTopic ? 'topic' : 'cluster', name, value })
+    this.#add(position, 1, () => [
+      { ...position, kind: 'configured', scope: isTopic ? 'topic' : 'cluster', name, value },
+    ])
   }
 
-  #add(event: PartitionEvent): void {
-    const { since, before } = this.#query
-    if (before !== undefined && event.offset >= before) return
-    if (event.timestamp !== -1 && event.timestamp < since) return
-    this.#events.push(event)
-  }
-
-  /** Returns the newest events. An entry that would be cut in two is omitted, so the next query returns it in full. */
-  #newest(): PartitionEvent[] {
-    const [events, count] = [this.#events, this.#query.maxEvents]
-    if (events.length <= count) return events
-    this.#isCutOff = true
-    const split = events[events.length - count - 1]?.offset
-    const whole = events.filter(({ offset }, i) => i >= events.length - count && offset !== split)
-    // If a single entry has more than `count` events, return all of them, because the next query could not make
-    // progress.
-    return whole.length > 0 ? whole : events.filter(({ offset }) => offset === split)
+  #add({ offset, timestamp }: LogPosition, count: number, events: () => readonly PartitionEvent[]): void {
+    const { since, before = Infinity } = this.#query
+    if (offset < before && (timestamp === -1 || timestamp >= since)) this.#parts.push({ offset, count, events })
   }
 }
 
 const [created, changed] = [{ kind: 'created' }, { kind: 'changed' }] as const
+
+/** Returns the newest events. An entry that would be cut in two is omitted, so the next query returns it in full. */
+function newest(events: readonly PartitionEvent[], count: number): readonly PartitionEvent[] {
+  if (events.length <= count) return events
+  const split = events[events.length - count - 1]?.offset
+  const whole = events.filter(({ offset }, i) => i >= events.length - count && offset !== split)
+  // If a single entry has more than `count` events, return all of them, because the next query could not make progress.
+  return whole.length > 0 ? whole : events.filter(({ offset }) => offset === split)
+}
