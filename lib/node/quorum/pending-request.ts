@@ -26,7 +26,7 @@ export interface PendingRequest<R extends ControllerRequest> {
   readonly origin: ChangeOrigin | undefined
   /** The highest epoch that a controller has named. A node that needs a detour does not learn it from Raft. */
   namedEpoch: Epoch
-  /** The request's own timeout, which limits each attempt at a controller. */
+  /** The request's own timeout, which limits each attempt at a controller, and the wait for the local replay. */
   readonly timeoutMs: Millis
   readonly deadline: Millis
   readonly before: MetadataImage

@@ -390,7 +390,7 @@ export class ClusterQuorum implements NodeQuorum {
     if (this.image.endOffset < outcome.endOffset)
       await this.whenApplied(
         outcome.endOffset,
-        Math.min(this.#remainingMs(pending), isShort ? shortReplayMs : Infinity),
+        Math.min(this.#remainingMs(pending), isShort ? shortReplayMs : pending.timeoutMs),
       )
     return responseOf<R>(pending.mayHaveApplied ? await this.#correctRetry(pending, outcome) : outcome)
   }

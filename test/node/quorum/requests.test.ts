@@ -61,6 +61,13 @@ t.test('a change that a revocation can concern waits longer only if every voter 
   })
 })
 
+t.test('a committed change waits for the local replay only as long as its own timeout', async (t) => {
+  const { quorum, replica, timed } = nodeWith({ leader: second }, async () => ({ ...answered, endOffset: 9 }))
+  replica.replayed = () => ({ done: never(), cancel: () => undefined })
+  const result = await timed(quorum.request(unregister, 500, { isAbandoned: () => false }))
+  t.strictSame(result, { value: {}, at: 500 })
+})
+
 t.test('the result of a retried request depends on whether an attempt may have taken effect', async (t) => {
   const harmless = ['notActive', 'unreachable', 'busy', 'refused', 'unsupported']
   const choices = { kind: [...harmless, 'unknown', 'closed', 'timeout', 'failed'], recovers: booleans }
