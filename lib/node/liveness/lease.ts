@@ -38,6 +38,8 @@ export class Lease {
   #isSelfRenewed = false
   /** This node's own controller cannot renew the lease with an earlier heartbeat. */
   #selfRenewsFrom: Millis = -Infinity
+  /** The last time at which this node's own controller is known to have been running. */
+  #ownControllerRanAt: Millis = Infinity
 
   constructor(times: LeaseTimes) {
     this.#times = times
@@ -59,6 +61,7 @@ export class Lease {
     if (this.#isController) this.#shorten(now + this.#times.promptMs)
     this.#isController = controller === 'own'
     this.#isSelfRenewed = false
+    this.#ownControllerRanAt = this.#isController ? now : Infinity
   }
 
   /**
@@ -71,7 +74,10 @@ export class Lease {
     // A new process has no leaderships that it could have lost.
     if (this.endsAt === Infinity) this.#renew(sentAt)
     // A controller that returns from a pause responds to its own broker before it has learned of its successor.
-    if (this.#isSelfRenewed && now >= this.endsAt) this.#selfRenewsFrom = now + this.#times.promptMs
+    // The pause may also have begun before that controller had renewed the lease.
+    const mayHavePaused = now >= (this.#isSelfRenewed ? this.endsAt : this.#ownControllerRanAt + this.#times.leaseMs)
+    if (mayHavePaused) this.#selfRenewsFrom = now + this.#times.promptMs
+    if (this.#isController) this.#ownControllerRanAt = now
     // Silence does not show that it has none, and neither do the fetches that have waited in its sockets.
     const isFollowed = followedAt >= this.#selfRenewsFrom - this.#times.promptMs / 2
     this.#isSelfRenewed = this.#isController && sentAt >= this.#selfRenewsFrom && isFollowed

@@ -142,3 +142,16 @@ t.test('after a pause, a controller renews its own lease only if a majority stil
   lease.granted(10_500, {}, at(7), 10_500, 10_200)
   t.equal(lease.endsAt, 12_500)
 })
+
+t.test('a controller that is paused before it has renewed its own lease does not renew it on resuming', async (t) => {
+  const justElected = afterHeartbeat({}, at(7))
+  justElected.controllerChanged('own', 1500)
+  const justResumed = afterHeartbeat({}, at(7), 'own')
+  justResumed.granted(5000, {}, at(7), 5000)
+  for (const lease of [justElected, justResumed]) {
+    lease.granted(20_000, {}, at(7), 20_000)
+    t.equal(lease.endsAt, 3000)
+    lease.granted(20_500, {}, at(7), 20_500)
+    t.equal(lease.endsAt, 22_500)
+  }
+})
