@@ -30,6 +30,7 @@ export interface SimulatedNode {
   running: RunningNode | undefined
   /** Whether its command line has `--initial-voters`. */
   hasInitialVoters: boolean
+  hasBeenReady?: true
   runsEarlierRelease: boolean
   /** The last advice that the process has logged for an operator. */
   advice?: string | undefined
@@ -135,7 +136,7 @@ export class SimulatedCluster {
       starting.then(
         (running) => {
           // A node can fail in the turn in which it becomes ready.
-          if (process.isAlive) node.running = running
+          if (process.isAlive) Object.assign(node, { running, hasBeenReady: true })
         },
         (error: unknown) => this.#end(node, error),
       )

@@ -53,7 +53,11 @@ export const operatorFaults = {
   // The node's command line still has `--initial-voters`, so the empty directory gets the id of the old one.
   'wiped-disk'(node, fault, scene) {
     scene.cluster.kill(node)
-    return () => startFrom(undefined, node, fault, scene)
+    return () => {
+      // Two empty voters are a majority, which starts a new history. docs/operate/recovery.md describes that limit.
+      const isOnlyEmpty = othersOf(node, scene).every((other) => !other.isController || other.hasBeenReady)
+      return isOnlyEmpty ? startFrom(undefined, node, fault, scene) : scene.cluster.start(node)
+    }
   },
   'restored-backup'(node, fault, scene) {
     let copy: Disk | undefined
