@@ -9,12 +9,14 @@ import { retryRecord } from '../metadata/retried-calls.ts'
 /** A change that a client has requested. Only Samsa's admin client identifies its calls. */
 export interface ClientChange {
   readonly call?: AdminCall | undefined
+  /** True if a read or a heartbeat has caused the change. No client learns its outcome, so that needs no proof. */
+  readonly isSideEffect?: boolean | undefined
 }
 
 /** Returns the records to append for a decision. Throws ApiError if the client has already retried the change. */
 export function recordsOfChange(
   { retriedCalls, voters }: MetadataImage,
-  { call }: ClientChange,
+  { call, isSideEffect }: ClientChange,
   decided: readonly MetadataRecord[],
 ): readonly MetadataRecord[] {
   if (call !== undefined) {
@@ -26,5 +28,5 @@ export function recordsOfChange(
     }
   }
   // Only a commit proves that this controller has not been replaced, and that there really is nothing to change.
-  return decided.length === 0 && voters.voters.length > 1 ? [{ type: 'noOp' }] : decided
+  return decided.length === 0 && voters.voters.length > 1 && isSideEffect !== true ? [{ type: 'noOp' }] : decided
 }

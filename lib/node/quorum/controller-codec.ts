@@ -2,7 +2,18 @@
 import { assert } from '../../common/assert.ts'
 import { ApiError, type ErrorName } from '../../common/errors.ts'
 import type { Epoch, Millis, Offset } from '../../common/ids.ts'
-import { boxedList, message, oneOf, optional, sint32, text, type Type, uint32, uint64 } from '../../common/message.ts'
+import {
+  bool,
+  boxedList,
+  message,
+  oneOf,
+  optional,
+  sint32,
+  text,
+  type Type,
+  uint32,
+  uint64,
+} from '../../common/message.ts'
 import { type Access, accessType } from '../controller/change-access.ts'
 import { itemErrorType } from '../controller/item-error.ts'
 import { controllerApis, type ControllerRequest, type ControllerResponses } from '../controller/requests.ts'
@@ -68,6 +79,7 @@ export const requestCodec = messageCodec(
           epoch: [1, uint32],
           call: [2, optional(message({ id: [1, text], attempt: [2, uint32] }))],
           access: [3, optional(accessType)],
+          isSideEffect: [4, optional(bool)],
         }),
       ),
     ],
@@ -84,7 +96,12 @@ export function encodeRequest(
   history?: History,
   addressed?: AddressedChange,
 ): Uint8Array {
-  const change = addressed && { epoch: addressed.epoch, call: addressed.call, access: addressed.access }
+  const change = addressed && {
+    epoch: addressed.epoch,
+    call: addressed.call,
+    access: addressed.access,
+    isSideEffect: addressed.isSideEffect,
+  }
   return requestCodec.encode({ timeoutMs: Math.ceil(timeoutMs), number, history, change, request })
 }
 

@@ -69,5 +69,5 @@ export function addressOf(
   localEpoch: Epoch,
 ): AddressedChange | undefined {
   if (origin === undefined || !mayChangeMetadata(request)) return undefined
-  return { epoch: Math.max(localEpoch, namedEpoch), call: origin.call, access }
+  return { epoch: Math.max(localEpoch, namedEpoch), call: origin.call, access, isSideEffect: origin.isSideEffect }
 }

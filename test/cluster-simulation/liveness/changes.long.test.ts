@@ -83,6 +83,18 @@ t.test('the automatic creation of a topic does not outlive a revocation for its 
   }
 })
 
+t.test('a new connection with a replaced password changes nothing through a broker that is cut off', async (t) => {
+  for (const kind of ['config', 'deletion', 'automatic creation']) {
+    const configs = { 'auto.create.topics.enable': 'true' }
+    const scene = { fault: 'reject', healed: 'all links', revoked: 'password', configs, kind, isLate: true }
+    t.equal((await scenes.holdChangeDuringRevocation(seed, scene)).isChanged, false, kind)
+  }
+})
+
+t.test('an automatic creation that fails writes nothing to the metadata log', async (t) => {
+  t.equal(await scenes.failToCreateAutomatically(seed), 0)
+})
+
 t.test("another client's change waits for a quorum that returns after 40 seconds", async (t) => {
   const rejections = {
     unregisterBroker: ['BROKER_ID_NOT_REGISTERED'],

@@ -131,9 +131,9 @@ export const revokeBehindFirewall = (seed, { revoked, through, afterMs }) =>
 
 /**
  * Breaks all links of a broker while its user makes a change, revokes something, and heals one or all links.
- * Returns the response to the change, and whether it has taken effect.
+ * With `isLate`, the user connects only after the revocation. Returns the response, and whether the change took effect.
  */
-export const holdChangeDuringRevocation = (seed, { fault, revoked, healed, configs = {}, kind = 'config' }) =>
+export const holdChangeDuringRevocation = (seed, { fault, revoked, healed, configs = {}, kind = 'config', isLate }) =>
   withCluster(seed, { roles: 3, configs: { ...securityConfigs, ...configs } }, (scenario) =>
     withClient(scenario, async (admin) => {
       const { cluster, world } = scenario
@@ -142,15 +142,18 @@ export const holdChangeDuringRevocation = (seed, { fault, revoked, healed, confi
       admin.anyBroker = () => admin.broker(controller.id)
       await createAcls(admin, [acl], 30_000)
       await setPassword(admin, password('old'), 30_000)
-      const connection = await connectAsUser(admin, rejected)
+      let connection = isLate ? undefined : await connectAsUser(admin, rejected)
       const [toThird, toController] = [third, controller].map(({ machine }) =>
         endAll([world.network[fault](machine, rejected.machine), world.network[fault](rejected.machine, machine)]),
       )
       await admin.delay(100)
-      const changing = changes[kind](connection).catch(() => 'closed')
+      const begin = () => changes[kind](connection).catch(() => 'closed')
+      let changing = isLate ? undefined : begin()
       await (revocations[revoked]?.[0](admin) ?? createAcls(admin, [{ ...acl, principal: 'User:eve' }], 30_000))
+      connection ??= await connectAsUser(admin, rejected)
+      changing ??= begin()
       // A short loss of packets leaves the connection open, so the first attempt is still delivered.
-      await admin.delay(fault === 'cut' ? 0 : 10_000)
+      await admin.delay(fault === 'cut' ? 0 : isLate ? 500 : 10_000)
       toThird()
       if (healed === 'all links') toController()
       const error = await changing
@@ -312,4 +315,20 @@ export const stopWhileWaiting = (seed, awaited) =>
       cluster.stop(cluster.nodes[0], () => undefined)
       return { errors: await deleting, afterMs: client.deps.clock.monotonic() - stoppedAt }
     }),
+  )
+
+/** Asks each broker for a topic that cannot be created. Returns the number of new entries in the metadata log. */
+export const failToCreateAutomatically = (seed) =>
+  withCluster(
+    seed,
+    { roles: 3, configs: { 'auto.create.topics.enable': 'true', 'default.replication.factor': '4' } },
+    (scenario) =>
+      withClient(scenario, async (client) => {
+        const endOffset = () => scenario.cluster.nodes[0].running.quorum.image.endOffset
+        await client.delay(1000)
+        const before = endOffset()
+        for (const id of [1, 2, 3]) await createAutomatically(await client.broker(id))
+        await client.delay(1000)
+        return endOffset() - before
+      }),
   )

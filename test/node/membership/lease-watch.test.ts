@@ -22,3 +22,23 @@ t.test('a broker asks all peers in turn, because only the last one may reach the
   lease.close()
   t.strictSame([...asked].sort(), peers)
 })
+
+t.test('a fenced peer is no relay, although it responds with a lease', async (t) => {
+  for (const isFenced of [true, false]) {
+    const clock = new SimulatedClock()
+    const [peers, fencedPeers] = isFenced ? [[], [2]] : [[2], []]
+    const lease = new LeaseWatch(leaseTimes(2000, 500), {
+      nodeId: 1,
+      clock,
+      logger: silentLogger,
+      pausedMs: () => 0,
+      majoritySilentMs: () => 0,
+      observe: () => ({ received: 0, applied: 0, peers, fencedPeers, mayHaveQuorum: true, disk: 'good' }),
+      ping: async () => ({ leasedEndOffset: 5, replacedEndOffset: 0 }),
+    })
+    lease.responded(clock.monotonic(), { isFenced: false })
+    for (const _ of range(80)) await clock.pass(50)
+    t.equal(lease.relay, isFenced ? undefined : 2)
+    lease.close()
+  }
+})

@@ -263,7 +263,10 @@ t.test('every kind of request and response survives a round trip', (t) => {
       const history = { epochs: [{ epoch: 3, startOffset: 5, id: 9 }], committedEnd: 6 }
       const permissions = [{ operation: 'alter', type: 'topic', name: `topic-${run}` }]
       const access = { principal: 'User:bob', host: '::1', permissions, allowsWithoutAcls: true, isStoredUser: true }
-      const change = run % 2 === 0 ? undefined : { epoch: 3, call: { id: 'call', attempt: run }, access }
+      const change =
+        run % 2 === 0
+          ? undefined
+          : { epoch: 3, call: { id: 'call', attempt: run }, access, isSideEffect: run % 3 === 0 }
       t.strictSame(
         decodeRequest(encodeRequest(request, 1234.2, 7, history, change)),
         { request, timeoutMs: 1235, number: 7, history, change },

@@ -27,7 +27,7 @@ import {
   authorize,
   authorizedOperations,
   clusterResource,
-  contextForChange,
+  contextForSideEffect,
   operationsOmitted,
 } from '../security/authorization.ts'
 import { AutoCreation } from './shared/auto-creation.ts'
@@ -119,7 +119,8 @@ function findMissingTopics({ config, quorum, isCutOff }: Services, request: Requ
       !authorize(context, 'describe', { type: 'topic', name })
     )
       continue
-    creator ??= contextForChange(context)
+    creator ??= contextForSideEffect(context)
+    if (creator === undefined) break
     const mayCreate =
       authorize(creator, 'create', clusterResource) || authorize(creator, 'create', { type: 'topic', name })
     if (mayCreate) missing.add(name)

@@ -184,6 +184,7 @@ export class Dispatcher {
       authorizer,
       permissions: authorizer !== undefined && adminChanges.has(handler.schema.key) ? [] : undefined,
       isStoredUser: connection.isStoredUser,
+      provisional: connection.provisional,
       usage,
     }
     return { handler, header, request, context, connection, frame, startedAt: handler.timing?.now() }

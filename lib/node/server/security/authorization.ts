@@ -26,9 +26,14 @@ export function authorize(context: RequestContext, operation: AclOperation, reso
   return isAllowed
 }
 
-/** Returns the context for a change that a request makes as a side effect, which the controller authorizes again. */
-export function contextForChange(context: RequestContext): RequestContext {
-  return { ...context, permissions: [] }
+/**
+ * Returns the context for a change that a request makes as a side effect, which the controller authorizes again. The
+ * client asks again, so the change neither ends with that client nor waits long for it. Returns undefined if the
+ * client may have authenticated with a revoked password.
+ */
+export function contextForSideEffect(context: RequestContext): RequestContext | undefined {
+  if (context.provisional?.credentialVersion !== undefined) return undefined
+  return { ...context, permissions: [], isSideEffect: true, call: undefined, isAbandoned: undefined }
 }
 
 /** Throws ApiError unless the request's principal may perform `operation` on the cluster. */

@@ -47,9 +47,7 @@ export class AutoCreation {
   async create(names: readonly string[], requester?: RequestContext): Promise<ReadonlyMap<string, ErrorName>> {
     const fresh = names.filter((name) => !this.#pending.has(name))
     if (fresh.length > 0) {
-      // Other clients may share the creation, so it neither ends with this client nor waits longer for it.
-      const origin = requester && { ...requester, call: undefined, isAbandoned: undefined }
-      const request = this.#createIfEnoughBrokers(fresh, origin)
+      const request = this.#createIfEnoughBrokers(fresh, requester)
       request.catch((error: unknown) =>
         this.#services.logger.error({ err: error, topics: fresh }, 'unexpected error while creating topics'),
       )

@@ -3,7 +3,8 @@ import { ApiError, errorName } from '../../../../common/errors.ts'
 import type { Millis } from '../../../../common/ids.ts'
 import type { InternalTopic } from '../../../coordinator/groups/records.ts'
 import type { RequestContext, Services } from '../../handler.ts'
-import { contextForChange } from '../../security/authorization.ts'
+import { behindError } from '../../network/stale-requests.ts'
+import { contextForSideEffect } from '../../security/authorization.ts'
 import { createTopicsFor } from '../19-create-topics.ts'
 import { controllerTimeoutMs } from './controller-timeout.ts'
 
@@ -48,6 +49,8 @@ export class StreamsTopicCreation {
   }
 
   async #create(missing: readonly InternalTopic[], context: RequestContext): Promise<string | undefined> {
+    const creator = contextForSideEffect(context)
+    if (creator === undefined) return behindError().message
     const topics = missing.map(({ name, partitions, replicationFactor, topicConfigs }) => ({
       name,
       numPartitions: partitions,
@@ -58,7 +61,7 @@ export class StreamsTopicCreation {
     try {
       const request = { topics, timeoutMs: controllerTimeoutMs, validateOnly: false }
       // In the newest version, the mutation quota rejects topics instead of delaying a response.
-      const response = await createTopicsFor(this.#services, request, contextForChange({ ...context, apiVersion: 7 }))
+      const response = await createTopicsFor(this.#services, request, { ...creator, apiVersion: 7 })
       const failed = response.topics.find(
         ({ errorCode }) => errorCode !== 0 && errorName(errorCode) !== 'TOPIC_ALREADY_EXISTS',
       )
