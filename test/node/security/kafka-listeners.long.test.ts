@@ -3,11 +3,12 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect } from 'node:tls'
 import t from 'tap'
+import { Admin } from '../../../lib/client/index.ts'
 import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
 import { assertMatch } from '../../support/assertions.ts'
 import { Authority, withoutOpenssl } from '../../support/certificates.ts'
 import { startChild } from '../../support/children.ts'
-import { program, removeFolder, temporaryFolder } from '../../support/node-process.ts'
+import { program, removeFolder, startNodeProcess, temporaryFolder } from '../../support/node-process.ts'
 import { until } from '../../support/waiting.ts'
 
 const ciphers = {
@@ -76,4 +77,26 @@ t.test('listener prefixes and cipher suites mean the same, or are reported', { s
   t.strictSame(accepted, { ...recorded, SASL: ['aes128', 'aes256'] })
   for (const setting of [/"ssl\.client\.auth/, /listener\.name\.UPPER\./])
     assertMatch(t, node.stdout() + node.stderr(), setting)
+})
+
+t.test('a user of the config file, whom the cluster does not store, can change the metadata', async (t) => {
+  const [plainPort, port] = [await freePort(), await freePort()]
+  const node = await startNodeProcess({
+    port: plainPort,
+    set: {
+      listeners: `PLAINTEXT://127.0.0.1:${plainPort},SASL_PLAINTEXT://127.0.0.1:${port}`,
+      'sasl.enabled.mechanisms': 'PLAIN',
+      'listener.name.sasl_plaintext.plain.sasl.jaas.config': 'PlainLoginModule required user_a="b";',
+    },
+  })
+  const sasl = { mechanism: 'PLAIN', username: 'a', password: 'b' }
+  const admin = new Admin({ bootstrapServers: `127.0.0.1:${port}`, sasl })
+  t.teardown(() =>
+    admin
+      .close()
+      .then(node.kill)
+      .then(() => removeFolder(node.dataDir)),
+  )
+  await admin.createTopic('orders')
+  t.equal((await admin.describeTopic('orders')).name, 'orders')
 })
