@@ -30,6 +30,7 @@ export interface EventPage {
 
 /** A hung broker delays a follower by the sum of these times. */
 const [pollMs, pollMarginMs]: readonly [Millis, Millis] = [500, 1500]
+const retryMs: Millis = 200
 /** After this many rounds in which every broker has closed the connection, none of them supports the API. */
 const maxClosedRounds = 3
 
@@ -59,9 +60,18 @@ export class EventReader {
     }
   }
 
-  /** Waits briefly for the next entries, and returns their events. After an error, call it again. */
-  poll(): Promise<EventPage> {
-    return this.#read(pollMs, pollMs + pollMarginMs)
+  /** Yields the further pages until the client is closed, or undefined each time that no broker has responded. */
+  async *follow(): AsyncGenerator<EventPage | undefined> {
+    for (;;) {
+      try {
+        yield await this.#read(pollMs, pollMs + pollMarginMs)
+      } catch (error) {
+        if (error instanceof ClientError && error.kind === 'stopped') return
+        if (!shouldRetry(error)) throw error
+        yield undefined
+        await this.#cluster.delay(retryMs)
+      }
+    }
   }
 
   /** Asks the last broker, and the others if that one fails, may be behind, or lacks the next events. */

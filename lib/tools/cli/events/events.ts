@@ -1,7 +1,6 @@
 /** `samsa events`: lists or follows the events of the metadata log. */
 import { isHistoryUnsupported } from '../../../client/admin/history.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import { shouldRetry } from '../../../client/errors.ts'
 import { type EventFilter, selectedPart } from '../../../client/events/event-filter.ts'
 import {
   type EventPage,
@@ -20,7 +19,6 @@ import type { EventsFlags } from './flags.ts'
 
 /** The number of stored events that a follower prints by default, as `tail` does. */
 const followedTail = 10
-const retryMs = 200
 
 /** Prints the selected events, oldest first. */
 export async function events(flags: EventsFlags): Promise<number> {
@@ -83,24 +81,25 @@ async function readCluster(
   output.endStored()
   if (last?.seesCluster === false && !query.wantsRecords)
     say('The events of the cluster itself are omitted, because they need the permission to describe it.')
-  if (flags.follow === true) return Promise.race([follow(cluster, reader, output), interruption()])
+  if (flags.follow === true) return Promise.race([follow(reader, output), interruption()])
   if (last?.hasController === false) say(noController)
 }
 
+const noBroker = 'No broker is responding. Retrying.'
 const noController = 'No available broker knows an active controller, so the latest events may be missing.'
 
 /** Runs until the client is closed. Each interruption of the stream, and its end, is reported once. */
-async function follow(cluster: Cluster, reader: EventReader, output: Output): Promise<void> {
-  for (let reported: string | undefined; ;) {
-    const page = await reader.poll().catch((error: unknown) => {
-      if (!shouldRetry(error)) throw eventsFailure(error)
-    })
-    const problem =
-      page === undefined ? 'No broker is responding. Retrying.' : page.hasController ? undefined : noController
-    if (problem !== reported) say(problem ?? 'The cluster is available again.')
-    reported = problem
-    if (page === undefined) await cluster.delay(retryMs)
-    else output.add(page.events)
+async function follow(reader: EventReader, output: Output): Promise<void> {
+  let reported: string | undefined
+  try {
+    for await (const page of reader.follow()) {
+      const problem = page === undefined ? noBroker : page.hasController ? undefined : noController
+      if (problem !== reported) say(problem ?? 'The cluster is available again.')
+      reported = problem
+      output.add(page?.events ?? [])
+    }
+  } catch (error) {
+    throw eventsFailure(error)
   }
 }
 

@@ -38,6 +38,16 @@ export function prettyLine({ text, time }: LogLine, nodeId: number): string {
   return `${Number.isNaN(time) ? ' '.repeat(12) : clockTime(time)} ${node} ${styled(name, style)} ${textOf(msg)}${shown.join('')}${errorText(err)}`
 }
 
+/** Adds the key `node` to a line of JSON, because the lines of several nodes are merged. */
+export function jsonLine({ text }: LogLine, nodeId: number): string {
+  return text.startsWith('{"') ? `{"node":${nodeId},${text.slice(1)}` : text
+}
+
+/** Whether a line is a warning or worse. A line that is not JSON comes from a failure, such as a stack trace. */
+export function isWarning({ text }: LogLine): boolean {
+  return !(Number(objectOf(text)?.['level']) < 40)
+}
+
 function objectOf(text: string): Readonly<Record<string, unknown>> | undefined {
   if (!text.startsWith('{')) return undefined
   try {

@@ -4,11 +4,11 @@ import { open } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'
 import { logPath, olderLogPath } from '../../local-cluster/cluster-files.ts'
 import { requireNode, requireState, readState } from '../../local-cluster/cluster-state.ts'
-import { type LogLine, prettyLine, parseLine } from './log-lines.ts'
+import { jsonLine, type LogLine, prettyLine, parseLine } from './log-lines.ts'
 import type { DirFlags } from '../shared/base-command.ts'
 import { forStream } from '../shared/output.ts'
 
-/** Prints the last lines, and with `--follow` any new ones. `--json` prints the raw JSON lines. */
+/** Prints the last lines, and with `--follow` any new ones. `--json` prints the lines as JSON. */
 export async function logs(nodeId: number | undefined, flags: LogsFlags): Promise<void> {
   const state = await requireState(flags.dir)
   const nodes = nodeId === undefined ? state.nodes : [requireNode(state, nodeId)]
@@ -22,7 +22,10 @@ export async function logs(nodeId: number | undefined, flags: LogsFlags): Promis
 }
 
 /** Returns a function that prints the lines that the nodes have logged since its last call, or since this call. */
-export async function followLogs(flags: DirFlags): Promise<(ids: readonly number[]) => Promise<void>> {
+export async function followLogs(
+  flags: DirFlags,
+  isShown: (line: LogLine) => boolean,
+): Promise<(ids: readonly number[]) => Promise<void>> {
   const tails = new Map<number, Tail>()
   const tailOf = (id: number): Tail => {
     const tail = tails.get(id) ?? new Tail(id, flags.dir)
@@ -31,7 +34,8 @@ export async function followLogs(flags: DirFlags): Promise<(ids: readonly number
   }
   // "samsa up" repairs or reports a state that cannot be read.
   for (const { id } of (await readState(flags.dir).catch(() => undefined))?.nodes ?? []) await tailOf(id).last(0)
-  return async (ids) => show((await Promise.all(ids.map((id) => tailOf(id).more()))).flat().sort(byTime), flags)
+  return async (ids) =>
+    show((await Promise.all(ids.map((id) => tailOf(id).more()))).flat().filter(isShown).sort(byTime), flags)
 }
 
 type TailLine = LogLine & { readonly nodeId: number }
@@ -43,7 +47,7 @@ function byTime(a: TailLine, b: TailLine): number {
 function show(lines: readonly TailLine[], flags: DirFlags): void {
   if (lines.length === 0) return
   process.stdout.write(
-    `${lines.map((line) => (flags.json === true ? line.text : forStream(prettyLine(line, line.nodeId), process.stdout))).join('\n')}\n`,
+    `${lines.map((line) => (flags.json === true ? jsonLine(line, line.nodeId) : forStream(prettyLine(line, line.nodeId), process.stdout))).join('\n')}\n`,
   )
 }
 

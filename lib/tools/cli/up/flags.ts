@@ -38,7 +38,8 @@ export const declareUp = (program: CliCommand) =>
     .option('--timeout <seconds>', 'how long to wait until all nodes are ready', seconds, 30)
     .option('--wait', 'wait until all nodes are ready', true)
     .option('--no-wait', 'return immediately')
-    .option('--foreground', 'show the logs of the nodes, and stop the nodes on Ctrl-C')
+    .option('--foreground', 'show the events and the warnings of the nodes, and stop the nodes on Ctrl-C')
+    .option('--logs', 'with --foreground, show the whole logs instead, as --json does')
     .option('--only <ids>', 'with --foreground, run only these nodes of the cluster', integers(1))
     // Accepted because Docker users type it out of habit. The nodes run in the background by default.
     .addOption(new Option('-d, --detach').hideHelp())

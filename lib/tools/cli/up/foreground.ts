@@ -11,11 +11,13 @@ import { markStopped } from '../../local-cluster/mark-stopped.ts'
 import { findProcesses } from '../../local-cluster/processes.ts'
 import { hasFailed, isRunningChild, startFailure } from '../../local-cluster/start-failure.ts'
 import { inStopOrder } from '../down/down.ts'
+import { isWarning } from '../logs/log-lines.ts'
 import { followLogs } from '../logs/logs.ts'
 import { say } from '../shared/output.ts'
 import { rememberLocalCluster } from '../target/local-folders.ts'
 import type { Start } from './failed-settings.ts'
 import type { UpFlags } from './flags.ts'
+import { printEvents } from './foreground-events.ts'
 import { onServiceTermination } from '../../../platform/signals.ts'
 
 const logPollMs = 100
@@ -23,7 +25,7 @@ const processPollMs = 500
 /** The default of `samsa down --grace`. */
 const graceMs = 15_000
 
-/** Shows the logs until a signal arrives, the start fails, or the whole cluster is stopped. Then it stops the nodes. */
+/** Shows the cluster until a signal arrives, the start fails, or all nodes are stopped. Then it stops its nodes. */
 export async function runInForeground<Launch extends Start>(
   flags: UpFlags,
   launch: () => Promise<Launch>,
@@ -32,7 +34,9 @@ export async function runInForeground<Launch extends Start>(
   const ending = new AbortController()
   onServiceTermination(() => ending.abort())
   const interrupted = once(ending.signal, 'abort').then(() => exit.ok)
-  const printLogs = await followLogs(flags)
+  const showsLogs = flags.logs === true || flags.json === true
+  const printLogs = await followLogs(flags, showsLogs ? () => true : isWarning)
+  const launchedAt = Date.now()
   const start = await launch()
   const { dir, nodes, bootstrap } = start.state
   const ids = flags.only ?? nodes.map(({ id }) => id)
@@ -40,12 +44,14 @@ export async function runInForeground<Launch extends Start>(
   const printing = (async (): Promise<void> => {
     while (!stopped.signal.aborted) await delay(logPollMs).then(() => printLogs(ids))
   })()
+  const events = showsLogs ? undefined : printEvents(start.state, launchedAt, stopped.signal)
   const run = async (): Promise<number> => {
     await rememberLocalCluster(dir)
     // A part of a cluster cannot become ready until the user has started a majority.
     const code = flags.only === undefined ? await finish(start) : exit.ok
     if (code !== exit.ok) return code
-    say(`Showing the log of ${nodeNames(ids)} of the cluster at ${bootstrap}. Press Ctrl-C to stop.`)
+    const shown = showsLogs ? 'the log' : 'the events and the warnings'
+    say(`Showing ${shown} of ${nodeNames(ids)} of the cluster at ${bootstrap}. Press Ctrl-C to stop.`)
     await watchNodes(start.state, ids, ending.signal)
     return exit.ok
   }
@@ -54,7 +60,7 @@ export async function runInForeground<Launch extends Start>(
   } finally {
     ending.abort()
     await stopNodes(dir, ids).finally(() => stopped.abort())
-    await printing
+    await Promise.all([printing, events])
   }
 }
 

@@ -48,6 +48,7 @@ export async function up(given: UpFlags): Promise<number> {
       'Use an odd number: 1, 3 or 5.',
     )
   }
+  if (flags.logs === true && flags.foreground !== true) throw usageFailure('--logs needs --foreground.')
   if (flags.only !== undefined && (flags.foreground !== true || (flags.topics ?? flags.dryRun) !== undefined))
     throw usageFailure('--only needs --foreground, and cannot be used with --topics or --dry-run.')
   rejectReservedKeys(flags.set ?? [])

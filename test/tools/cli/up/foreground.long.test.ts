@@ -4,7 +4,7 @@ import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import t from 'tap'
-import { assertMatch } from '../../../support/assertions.ts'
+import { assertExcludes, assertMatch } from '../../../support/assertions.ts'
 import { startChild } from '../../../support/children.ts'
 import { commandsWith } from '../../../support/commands.ts'
 import { program, removeFolder, temporaryFolder } from '../../../support/node-process.ts'
@@ -45,9 +45,21 @@ t.test('three terminals form one cluster, whose nodes can be killed and stopped 
   t.strictSame(await Promise.all(terminals.map(codeOf)), [0, 0, 0])
 })
 
-t.test('Ctrl-C stops all nodes', async (t) => {
+t.test('on request, the whole log is shown, and each line of JSON names its node', async (t) => {
+  const terminal = await open('up --foreground --logs')
+  await until('a line of the log', () => / node 2 info +node is ready/.test(terminal.stdout()), 120_000)
+  const lines = (await output('logs --json -n 1000')).trimEnd().split('\n')
+  t.strictSame([...new Set(lines.map((line) => JSON.parse(line).node))].sort(), [1, 2, 3])
+  terminal.process.kill('SIGINT')
+  t.equal(await codeOf(terminal), 0)
+})
+
+t.test('events are shown instead of the log, and Ctrl-C stops all nodes', async (t) => {
   const terminal = await open('up --foreground')
   await shows(terminal, 'Press Ctrl-C')
+  await output('topic create orders')
+  await until('the event', () => terminal.stdout().includes('Topic orders was created'), 120_000)
+  assertExcludes(t, terminal.stdout(), / node \d info |for epoch 1:/)
   terminal.process.kill('SIGINT')
   t.strictSame({ code: await codeOf(terminal), stopped: await stopped() }, { code: 0, stopped: [1, 2, 3] })
 })
