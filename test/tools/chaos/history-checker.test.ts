@@ -365,6 +365,26 @@ t.test('reports consecutive records with the same problem as one anomaly', (t) =
   t.end()
 })
 
+t.test('before the final read, a record counts as lost once another one is read at its offset', async (t) => {
+  const checker = new HistoryChecker()
+  const records = { t: 0, producer: 0, partition: 0, seq: 0, count: 5 }
+  const read = (from, seq, count) => ({
+    e: 'read',
+    t: 1,
+    reader: 'a',
+    partition: 0,
+    from,
+    next: from + count,
+    highWatermark: 9,
+    runs: [[from, 0, seq, count]],
+  })
+  const events = [goodWorld(1).events[0], { e: 'sent', ...records }, { e: 'acked', ...records, count: 3, offset: 0 }]
+  const counts = [...events, read(0, 0, 2), read(1, 3, 2)].map(
+    (event, line) => (checker.add(event, line), checker.countOverwritten()),
+  )
+  t.strictSame(counts, [0, 0, 0, 0, 2])
+})
+
 t.test('attributes downtime to the fault that caused it', (t) => {
   const events: ChaosEvent[] = []
   const ack = (at: number, partition: number): void =>

@@ -171,6 +171,11 @@ export class HistoryChecker {
     return this.#partition(partition).digestOf(from, next, runs)
   }
 
+  /** Counts the losses that show while the load continues, before the final read. */
+  countOverwritten(): number {
+    return [...this.#partitions.values()].reduce((sum, partition) => sum + partition.countOverwritten(), 0)
+  }
+
   /** Returns the verdict on the events so far. */
   verdict(): Verdict {
     const [worst] = worstFirst(this.#findings.all())

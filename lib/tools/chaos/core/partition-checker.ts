@@ -183,6 +183,17 @@ export class PartitionChecker {
     }
   }
 
+  /** Counts the acknowledged records at whose offset a reader has found another record. */
+  countOverwritten(): number {
+    let count = 0
+    for (const [producer, { acked }] of this.#tracks)
+      for (let seq = 0; seq < acked.length; seq++) {
+        const found = acked.get(seq) < 0 ? -1 : this.#content.get(acked.get(seq))
+        if (found !== -1 && found !== producer * seqBound + seq) count++
+      }
+    return count
+  }
+
   /** Allows records that become visible from now on to be beyond the end offset of the final read. */
   allowGrowth(): void {
     this.#mayGrow = true

@@ -35,7 +35,8 @@ const destroys = (parent: string, ...names: readonly string[]) => all<Effect>('d
 
 /** The effects by command name. A command that only writes a new file, such as a backup, counts as reading. */
 export const effects: Readonly<Record<string, Rule<Effect>>> = {
-  events: 'reads',
+  // The keys of `watch` change only a local cluster, which no profile protects.
+  ...reads('', 'events', 'watch'),
   ...reads('', 'status', 'logs', 'sql', 'explain', 'ps', 'page', 'top', 'dump', 'lag', 'completion', 'complete'),
   ...changes('', 'up', 'restart', 'exec', 'fixture', 'produce'),
   http: 'serves',
@@ -118,7 +119,7 @@ export const effects: Readonly<Record<string, Rule<Effect>>> = {
 /** The commands whose output is their work, so that they cannot continue without a reader. */
 const deliveries: Readonly<Record<string, Rule<boolean>>> = {
   ...all(true, '', 'consume', 'sql', 'logs', 'top', 'lag', 'group lag', 'storage dump', 'log dump', 'stream state'),
-  events: true,
+  ...all(true, '', 'events', 'watch'),
   // A stream program or a sink connector may print its results.
   ...all(true, '', 'stream run', 'connect run'),
   ...all<boolean>(({ to }) => to === '-', '', 'dump', 'storage quarantine export'),
@@ -159,7 +160,7 @@ const streams: Readonly<Record<string, Rule<boolean>>> = {
   ...all(true, '', 'consume', 'sql', 'logs', 'top', 'storage dump', 'log dump', 'stream state', 'stream run'),
   ...all(true, '', 'connect run', 'mirror run', 'exec', 'fixture', 'http', 'page', 'node start', 'chaos at'),
   ...all<boolean>(({ watch }) => watch === true, '', 'lag', 'group lag'),
-  events: true,
+  ...all(true, '', 'events', 'watch'),
   up: ({ foreground }) => foreground === true,
 }
 

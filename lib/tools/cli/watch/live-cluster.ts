@@ -1,0 +1,124 @@
+/** Keeps the state of a cluster up to date. Events say when the partitions have changed, so they are not polled. */
+import { describeTraffic } from '../../../client/admin/traffic.ts'
+import { isHistoryUnsupported } from '../../../client/admin/history.ts'
+import type { Cluster, TopicInfo } from '../../../client/cluster.ts'
+import { EventReader } from '../../../client/events/event-reader.ts'
+import { HealthCollector, type Observation } from '../../../client/health/collector.ts'
+import { withTimeLimit } from '../../../client/time-limit.ts'
+import type { Millis, NodeId } from '../../../common/ids.ts'
+import type { MetadataEvent } from '../../../common/metadata-events.ts'
+import { delay } from '../../../io/delay.ts'
+import { readState } from '../../local-cluster/cluster-state.ts'
+import { localProcesses } from '../../local-cluster/local-processes.ts'
+
+/** The records per second of one broker's clients. */
+export interface Rates {
+  readonly recordsIn: number
+  readonly recordsOut: number
+}
+
+const stepTimeoutMs: Millis = 1000
+const [minIntervalMs, maxIntervalMs]: readonly [Millis, Millis] = [1000, 5000]
+/** A large cluster is polled less often, so that the view takes only this share of the time. */
+const busyShare = 0.03
+const eventsSinceMs: Millis = 3_600_000
+const maxEvents = 100
+
+/** The latest observations of one cluster. */
+export class LiveCluster {
+  observation: Observation | undefined
+  /** The last observation that has the partitions. */
+  described: Observation | undefined
+  rates: ReadonlyMap<NodeId, Rates | undefined> = new Map()
+  /** The latest events, oldest first, or undefined if the cluster provides none. */
+  events: readonly MetadataEvent[] | undefined = []
+  readonly #cluster: Cluster
+  readonly #dir: string | undefined
+  readonly #onChange: () => void
+  #topics: readonly TopicInfo[] | undefined
+  /** Counts the reasons to read the topics again. */
+  #changes = 0
+  #wake = new AbortController()
+
+  /** `dir` is the directory of a local cluster. */
+  constructor(cluster: Cluster, dir: string | undefined, onChange: () => void) {
+    this.#cluster = cluster
+    this.#dir = dir
+    this.#onChange = onChange
+  }
+
+  /** Runs until the signal, and until the client is closed. */
+  async run(signal: AbortSignal): Promise<void> {
+    signal.addEventListener('abort', () => this.refresh())
+    await Promise.all([this.#followEvents(signal), this.#poll(signal)])
+  }
+
+  /** Observes the cluster again without waiting for the interval. */
+  refresh(): void {
+    this.#changes++
+    this.#topics = undefined
+    this.#wake.abort()
+  }
+
+  async #followEvents(signal: AbortSignal): Promise<void> {
+    const since = this.#cluster.deps.clock.now() - eventsSinceMs
+    const reader = new EventReader(this.#cluster, { from: 0, since, wantsRecords: false })
+    try {
+      for await (const page of reader.stored(maxIntervalMs)) this.#add(page.events)
+    } catch (error) {
+      if (isHistoryUnsupported(error)) this.events = undefined
+    }
+    if (this.events === undefined || signal.aborted) return
+    for await (const page of reader.follow()) this.#add(page?.events ?? [])
+  }
+
+  #add(events: readonly MetadataEvent[]): void {
+    if (events.length === 0) return
+    this.events = [...(this.events ?? []), ...events].slice(-maxEvents)
+    this.#onChange()
+    this.refresh()
+  }
+
+  async #poll(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#cluster.deps
+    const collector = new HealthCollector(this.#cluster)
+    signal.addEventListener('abort', () => collector.close())
+    while (!signal.aborted) {
+      this.#wake = new AbortController()
+      const startedAt = clock.monotonic()
+      const local = await localProcesses(this.#dir === undefined ? undefined : await readState(this.#dir))
+      const topics = (client: Cluster): Promise<readonly TopicInfo[]> => this.#readTopics(client)
+      this.observation = await collector.collect({ timeoutMs: stepTimeoutMs, requiredFetch: 'recent', local, topics })
+      if (this.observation.partitions !== null) this.described = this.observation
+      const costMs = clock.monotonic() - startedAt
+      this.#onChange()
+      void this.#readRates(this.observation)
+      await delay(clock, Math.min(Math.max(minIntervalMs, costMs / busyShare), maxIntervalMs), this.#wake.signal)
+      // The events of a restart arrive in a burst.
+      await delay(clock, Math.min(costMs, 200), signal)
+    }
+  }
+
+  async #readTopics(client: Cluster): Promise<readonly TopicInfo[]> {
+    const changes = this.#changes
+    // Metadata from a broker that may be cut off is not kept, and neither is one that an event has overtaken.
+    const mayKeep = this.events !== undefined && this.observation?.health.rating === 'healthy'
+    const topics = (mayKeep ? this.#topics : undefined) ?? (await client.metadata(null)).topics
+    if (changes === this.#changes) this.#topics = topics
+    return topics
+  }
+
+  async #readRates({ nodes }: Observation): Promise<void> {
+    if (this.events === undefined) return
+    const { clock } = this.#cluster.deps
+    const ratesOf = async (id: NodeId): Promise<Rates> => {
+      const { until, intervalMs, intervals } = await describeTraffic(this.#cluster, id, null, stepTimeoutMs)
+      const { recordsIn = 0, recordsOut = 0 } = intervals.find(({ start }) => start === until - intervalMs) ?? {}
+      return { recordsIn: (recordsIn * 1000) / intervalMs, recordsOut: (recordsOut * 1000) / intervalMs }
+    }
+    const known = (id: NodeId) => withTimeLimit(clock, stepTimeoutMs, 'no response', ratesOf(id)).catch(() => undefined)
+    const responding = nodes.filter(({ contact }) => contact === 'responds')
+    this.rates = new Map(await Promise.all(responding.map(async ({ id }) => [id, await known(id)] as const)))
+    this.#onChange()
+  }
+}
