@@ -143,6 +143,7 @@ export const reads: Readonly<Record<string, Row>> = {
     compare: (report) => [namesOf(report.configs, 'value'), ['-1']],
   },
   explain: { words: '@', compare: (report, { condition }) => [report.isCurrent && condition === 'leaderless', false] },
+  events: { words: '--topic @ --kind topic', compare: (report) => [report.change, 'created'] },
   dump: { words: '@ --to @.dump', invalid: 'missing', mayFail: 'offline', compare: (report) => [report.records, 2] },
   lag,
   'group lag': lag,
@@ -402,6 +403,6 @@ export const clusterChanges: Readonly<Record<string, Row>> = {
 /** The commands that select a cluster, but do not administer it. Their own tests inject faults. */
 export const notAdministrative = [
   ...['produce', 'consume', 'sql', 'redrive', 'restore', 'backup create', 'debug bundle', 'http', 'profile create'],
-  ...['mirror run', 'mirror status', 'mirror cutover', 'mirror reset', 'connect run'],
+  ...['mirror run', 'mirror status', 'mirror cutover', 'mirror reset', 'connect run', 'watch'],
   ...['stream run', 'stream status', 'stream state', 'stream skip', 'stream reset'],
 ]

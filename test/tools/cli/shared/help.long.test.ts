@@ -11,10 +11,10 @@ function listed(page: string): readonly string[] {
   return lines.flatMap((line) => /^ {2}([a-z]+)(?: \[command\])?(?: {2,}|$)/.exec(line)?.[1] ?? [])
 }
 
-t.test('the short help page lists twelve commands, and fits on one screen', async (t) => {
+t.test('the short help page lists thirteen commands, and fits on one screen', async (t) => {
   const { code, stdout, stderr } = await samsa([])
   assertMatch(t, { code, stdout }, { code: 2, stdout: '' })
-  t.equal(listed(stderr).length, 12)
+  t.equal(listed(stderr).length, 13)
   const lines = stripVTControlCharacters(stderr).split('\n')
   t.ok(lines.length <= 24, `${lines.length} lines`)
   t.ok(lines.every((line) => line.length <= 80))

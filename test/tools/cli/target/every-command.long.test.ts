@@ -14,7 +14,7 @@ const list = (text: string): string[] => text.trim().split(/,\s*/)
 /** The commands that select a cluster, by effect. A command with further words is tried with and without them. */
 const expected = {
   reads: list(`
-    status, consume, sql, explain, dump, lag, redrive, acl list, backup create, cluster describe,
+    status, consume, sql, events, watch, explain, dump, lag, redrive, acl list, backup create, cluster describe,
     cluster safe-to-stop, config describe, debug bundle, group list, group describe, group members, group lag,
     group reset, log dump, log verify, quorum describe, quota list, reassign plan, reassign status, schema list,
     schema show, schema check, storage dump, storage verify, storage quarantine list,
@@ -124,7 +124,7 @@ t.test('a destructive command names its cluster', async (t) => {
 
 t.test('with closed output, only a command that prints data stops early with exit code 0', async (t) => {
   const succeeding = list(
-    'consume, sql, logs, top, lag, group lag, dump, storage dump, log dump, storage quarantine export, stream state',
+    'consume, sql, events, watch, logs, top, lag, group lag, dump, storage dump, log dump, storage quarantine export, stream state',
   )
   const failing = list(`consume --group=g, consume --share-group=g, stream run, connect run,
     user create --generate, user password --generate`)
