@@ -16,6 +16,8 @@ export const graceMs = 5000
 export interface CommandOptions extends Pick<SpawnOptions, 'stdio' | 'env'> {
   /** Whether the command stays in this process group if there is a terminal, to read from it and get its signals. */
   readonly keepsTerminal?: boolean
+  /** Whether the command always stays in this process group, so that a signal to that group reaches it too. */
+  readonly keepsGroup?: boolean
 }
 
 /** A running command. */
@@ -27,6 +29,8 @@ export interface UserCommand {
   readonly exited: Promise<{ readonly code: number | null; readonly signal: NodeJS.Signals | null }>
   /** Sends a signal to the command and its descendants. */
   signal(name: NodeJS.Signals): void
+  /** Waits for the grace period at most, without a signal. Returns whether all processes have exited. */
+  drain(): Promise<boolean>
   /** Sends SIGTERM, and SIGKILL after the grace period. Returns whether all processes have exited in time. */
   stop(): Promise<boolean>
 }
@@ -34,10 +38,10 @@ export interface UserCommand {
 /** Starts a command without a shell, except that Windows runs batch files with cmd.exe. Throws system errors. */
 export async function startCommand(
   [program = '', ...args]: readonly string[],
-  { keepsTerminal = false, ...options }: CommandOptions,
+  { keepsTerminal = false, keepsGroup = false, ...options }: CommandOptions,
 ): Promise<UserCommand> {
   // On Windows, a command always shares the console, because a detached batch file would open a window.
-  const sharesTerminal = keepsTerminal && (isWindows || [0, 1, 2].some((fd) => isatty(fd)))
+  const sharesTerminal = keepsGroup || (keepsTerminal && (isWindows || [0, 1, 2].some((fd) => isatty(fd))))
   const child = guarded(() =>
     isWindows ? crossSpawn(program, args, options) : spawn(program, args, { ...options, detached: !sharesTerminal }),
   )
@@ -48,20 +52,22 @@ export async function startCommand(
   })
   await once(child, 'spawn')
   const signal = (name: NodeJS.Signals): void => (sharesTerminal ? void child.kill(name) : signalTree(child, name))
-  const stop = async (): Promise<boolean> => {
+  const drain = async (): Promise<boolean> => {
     const release = guard(child)
-    signal('SIGTERM')
     // A start script exits on SIGTERM immediately, while the application that it started is still shutting down.
     const isAlive = async (): Promise<boolean> =>
       (child.exitCode ?? child.signalCode) === null || hasLiveProcesses(child)
     const deadline = performance.now() + graceMs
     let isLate = false
     while (!isLate && (await isAlive())) isLate = await delay(25, performance.now() > deadline)
-    signal('SIGKILL')
     release()
     return !isLate
   }
-  return { child, sharesTerminal, exited, signal, stop }
+  const stop = async (): Promise<boolean> => {
+    signal('SIGTERM')
+    return drain().finally(() => signal('SIGKILL'))
+  }
+  return { child, sharesTerminal, exited, signal, drain, stop }
 }
 
 /** Calls `start`, and ends that child and its descendants if this process exits before the child does. */

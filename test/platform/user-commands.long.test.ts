@@ -73,6 +73,22 @@ t.test('exec ends the background jobs of a command that has exited', async (t) =
   t.strictSame({ code, isRunning: isRunning(Number(stdout)) }, { code: 0, isRunning: false })
 })
 
+t.test('exec lets a filter write the rest of the output of a command that has exited', async (t) => {
+  const script = 'echo result | { sleep 0.5; cat; } &'
+  const { code, stdout } = await runChild('sh', ['samsa', 'exec', '--', 'sh', '-c', script], { cwd, env })
+  t.strictSame({ code, stdout }, { code: 0, stdout: 'result\n' })
+})
+
+t.test('a signal to the process group of a stream program reaches its workers', async (t) => {
+  await rm(join(cwd, 'pids'), { force: true })
+  const words = [program, 'stream', 'run', `${cwd}/stuck.mjs`, '--dir', dir, '--processes', '2']
+  const child = await startChild(process.execPath, words, { cwd, env, detached: true })
+  t.teardown(() => void process.kill(-child.pid, 'SIGKILL'))
+  await until('the workers run', async () => (await numbersIn('pids')).length === 6)
+  const [worker] = await numbersIn('pids')
+  t.equal(Number((await runChild('ps', ['-o', 'pgid=', '-p', String(worker)])).stdout), child.pid)
+})
+
 t.test('the command of exec can open its terminal', { skip: withoutTerminal }, async (t) => {
   const line = `sh samsa exec -- sh -c 'echo hello >/dev/tty'`
   const { code, stdout } = await runChild('script', ['-qec', line, '/dev/null'], { cwd, env })

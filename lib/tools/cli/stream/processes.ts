@@ -34,7 +34,7 @@ export async function runProcesses(count: number): Promise<number> {
       const command = await startCommand([process.execPath, ...process.execArgv, ...words], {
         stdio: ['ignore', 1, 2, 'ipc'],
         env: { ...allocatorSettings, ...process.env },
-        keepsTerminal: true,
+        keepsGroup: true,
       }).catch((error: unknown) => {
         stop()
         throw error
