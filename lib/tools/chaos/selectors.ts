@@ -64,8 +64,10 @@ async function randomNode(nodes: FaultNodes, purpose: Purpose): Promise<readonly
   )
   const chosen = eligible[systemRandom.below(Math.max(1, eligible.length))]
   if (chosen !== undefined) return [chosen.id]
-  nodes.tolerate(new Failure(exit.conflict, `no ${candidate}, so "random" cannot choose one.`), 'Nothing was changed.')
-  return []
+  const paused = purpose === 'fault' ? nodes.members.find(({ id }) => states.get(id) === 'paused') : undefined
+  const consequence = paused === undefined ? 'Nothing was changed.' : `Node ${paused.id}, which is paused, is used.`
+  nodes.tolerate(new Failure(exit.conflict, `no ${candidate}, so "random" cannot choose one.`), consequence)
+  return paused === undefined ? [] : [paused.id]
 }
 
 /**
@@ -75,11 +77,19 @@ async function randomNode(nodes: FaultNodes, purpose: Purpose): Promise<readonly
 async function awaitHolder(nodes: FaultNodes, role: string, purpose: Purpose): Promise<NodeId> {
   const deadline = systemClock.monotonic() + nodes.timeoutMs
   const voters = nodes.members.filter(({ isVoter }) => isVoter)
-  for (; ; await delay(systemClock, pollMs)) {
-    const [id, states] = [await holderOf(nodes, role), await nodes.states()]
+  for (let id: NodeId | undefined; ; await delay(systemClock, pollMs)) {
+    let hasSuccessor = true
+    const last = id
+    // A partition whose only in-sync replica is down loses its leader during the wait.
+    id = await holderOf(nodes, role).catch((error: unknown) => {
+      if (last === undefined) throw error
+      hasSuccessor = false
+      return last
+    })
+    const states = await nodes.states()
     if (id !== undefined && (states.get(id) !== 'gone' || !purposes[purpose].needsLiveHolder)) return id
     const hasQuorum = voters.filter((voter) => states.get(voter.id) === 'running').length > voters.length / 2
-    if (hasQuorum && systemClock.monotonic() < deadline) continue
+    if (hasQuorum && hasSuccessor && systemClock.monotonic() < deadline) continue
     if (id === undefined) throw new Failure(exit.unreachable, 'no broker knows an active controller.')
     nodes.warn(`"${role}" selects node ${id}, which is down, because no other node has taken over.`)
     return id

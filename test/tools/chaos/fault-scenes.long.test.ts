@@ -178,3 +178,19 @@ t.test('cluster.chaos()', async (t) => {
   }
   await play(t, cluster.bootstrap, step, (scene) => scene.inProcess ?? scene)
 })
+
+t.test('a test cluster accepts a role that cannot move, and a random node that is paused, with warnings', async (t) => {
+  const cluster = await createCluster({ nodes: 3, kafkaTiming: true, topics: { one: { replicas: 1 } } })
+  t.teardown(() => cluster.stop())
+  await cluster.chaos('kill', 'leader:one/0')
+  const [warning] = await warningsOf(() => cluster.chaos('kill', 'leader:one/0'))
+  t.equal(
+    warning.replace(/node \d/, 'node N'),
+    '"leader:one/0" selects node N, which is down, because no other node has taken over.',
+  )
+  await cluster.chaos('start', 'all')
+  await cluster.chaos('pause', 'all')
+  t.strictSame(await warningsOf(() => cluster.chaos('kill', 'random')), [
+    'no node is running, so "random" cannot choose one. Node 1, which is paused, is used.',
+  ])
+})

@@ -34,14 +34,14 @@ const overlapping = range(16).map((value) => ({
 }))
 
 /** Judges a stored history of three nodes, of which 1 and 2 have the only partition. */
-function judge(events: readonly object[], { begun = {}, ended = {} } = {}) {
+function judge(events: readonly object[], { begun = {}, ended = {}, controllers = [controller(0, 1)] } = {}) {
   const run = { seed: 1, seconds: 1, kinds: [], topic: 't', partitions: 1, nodes: [1, 2, 3], wallClock: 1 }
   const end = { reason: 'complete', recovered: true, isSettled: true, missedFaults: 0, crashes: 0, ends: [[0, 0]] }
   const history = [
     { e: 'begun', version: 1, ...run, replicationFactor: 2, minInsyncReplicas: 1, sessionTimeoutMs: 9000, ...begun },
     view(0),
     view(0, { broker: 2 }),
-    controller(0, 1),
+    ...controllers,
     { e: 'sent', t: 10_000, producer: 0, partition: 0, seq: 0, count: 1 },
     ...events,
     ...(ended === null ? [] : [{ e: 'ended', t: 20_000, ...end, ...ended }]),
@@ -92,6 +92,22 @@ const cases = {
   'a killed controller without a replica': [
     judge([...fault('down', 3), controller(10_500, 2)]),
     passed('0 leader changes, 1 election'),
+  ],
+  'a killed node whose replica has moved away': [
+    judge([view(5000, { isr: [1], replicas: [1] }), ...fault('down', 2)]),
+    noEffect,
+  ],
+  'a full disk of a node without any role': [judge(fault('disk-full', 4)), noEffect],
+  'a clock skew after the last record': [
+    judge([
+      { ...fault('skew', 1)[0], t: 15_000 },
+      { ...fault('skew', 1)[1], t: 18_000 },
+    ]),
+    noEffect,
+  ],
+  'a fault in a history of 0.8.0, which has no elections': [
+    judge(fault('down', 3), { controllers: [], ended: { isSettled: undefined } }),
+    ['passed', 'This history of an earlier release does not show whether a fault had an effect.'],
   ],
   'a clock skew': [judge(fault('skew', 1)), endured],
   'a clock skew that ends immediately': [judge(fault('skew', 1, 100)), noEffect],
@@ -154,6 +170,16 @@ const cases = {
 t.test('results and their reasons', async (t) => {
   for (const [name, [{ result, reasons }, expected]] of Object.entries(cases))
     t.strictSame([result, ...reasons], expected, name)
+})
+
+t.test('a pause that stops the writes for longer than a session counts, although no quorum could react', async (t) => {
+  const writes = [
+    { ...acked, t: 9900 },
+    { ...acked, t: 16_100, seq: 1, offset: 1 },
+  ]
+  const enduredWith = (sessionTimeoutMs: number) =>
+    judge([writes[0], ...fault('pause', 1, 6000), writes[1]], { begun: { sessionTimeoutMs } }).effects.endured
+  t.strictSame([enduredWith(2000), enduredWith(9000)], [1, 0])
 })
 
 t.test('warns about a changed replication factor, and about a node that has lost its disk', async (t) => {

@@ -43,7 +43,9 @@ export class EffectFinder {
   readonly #views = new Map<string, ViewEvent>()
   /** The replicas that are out of sync, with the broker that has reported them first. */
   readonly #outOfSync = new Map<string, NodeId>()
-  readonly #replicaHolders = new Set<NodeId>()
+  /** The time until which each node has held a replica. */
+  readonly #heldUntil = new Map<string, { readonly id: NodeId; readonly t: Millis }>()
+  readonly #controllers = new Set<NodeId>()
   readonly #sendTimes = new Set<Millis>()
   #hasSeenQuorum = false
 
@@ -53,21 +55,33 @@ export class EffectFinder {
     else if (event.e === 'controller') {
       if (this.#hasSeenQuorum) this.#reactions.push({ t: event.t, kind: 'elections' })
       this.#hasSeenQuorum = true
+      this.#controllers.add(event.leader)
     }
   }
 
   /** Attributes the reactions to the faults of a cluster with these nodes. */
-  effectsOf(all: readonly FaultReport[], nodes: readonly NodeId[]): Effects {
+  effectsOf(all: readonly FaultReport[], nodes: readonly NodeId[], sessionTimeoutMs: Millis = aftermathMs): Effects {
+    // A shorter fault would have ended before any reaction.
+    const outageMs = sessionTimeoutMs + leadMs
     // Client faults never affect the run's own clients.
     const faults = all.filter(({ kind }) => kind !== 'client')
     const isDuring = (fault: FaultReport, t: Millis): boolean =>
       t >= fault.atMs - leadMs && t <= endOf(fault) + aftermathMs
     const reactions = this.#reactions.filter(({ t }) => faults.some((fault) => isDuring(fault, t)))
     const countOf = (kind: Reaction): number => reactions.filter((reaction) => reaction.kind === kind).length
-    const restarts = faults.filter(
-      ({ kind, nodes: ids }) => exits.has(kind) && ids.some((id) => this.#replicaHolders.has(id)),
-    )
-    const endured = faults.filter((fault) => needsNoReaction(fault, faults, nodes) && this.#wasUnderLoad(fault))
+    const holders = [...this.#heldUntil.values()]
+    const hitsReplica = (fault: FaultReport): boolean =>
+      holders.some(({ id, t }) => fault.nodes.includes(id) && t >= fault.atMs)
+    const restarts = faults.filter((fault) => exits.has(fault.kind) && hitsReplica(fault))
+    const endured = faults.filter((fault) => {
+      const isInvolved = hitsReplica(fault) || fault.nodes.some((id) => this.#controllers.has(id))
+      // Without a quorum, the metadata cannot show that the writes have stopped.
+      const isSilentOutage =
+        Math.min(fault.unwritableMs, endOf(fault) - fault.atMs) >= outageMs &&
+        !reactions.some(({ t }) => isDuring(fault, t))
+      const counts = needsNoReaction(fault, faults, nodes) || (isSilentOutage && !restarts.includes(fault))
+      return isInvolved && counts && this.#wasUnderLoad(fault)
+    })
     const hadEffect = (fault: FaultReport): boolean =>
       restarts.includes(fault) || endured.includes(fault) || reactions.some(({ t }) => isDuring(fault, t))
     return {
@@ -97,9 +111,10 @@ export class EffectFinder {
       this.#reactions.push({ t, kind: 'leaderChanges' })
     // Metadata has no epoch for the ISR. All brokers report the same change, so only the first one is followed.
     for (const id of isr) {
-      this.#replicaHolders.add(id)
+      this.#heldUntil.set(`${partition} ${id}`, { id, t: Infinity })
       if (this.#outOfSync.get(`${partition} ${id}`) === broker) this.#outOfSync.delete(`${partition} ${id}`)
     }
+    for (const id of newest?.replicas ?? []) if (!isAssigned(id)) this.#heldUntil.set(`${partition} ${id}`, { id, t })
     for (const id of previous?.isr ?? []) {
       if (isr.includes(id) || !isAssigned(id) || this.#outOfSync.has(`${partition} ${id}`)) continue
       this.#outOfSync.set(`${partition} ${id}`, broker)

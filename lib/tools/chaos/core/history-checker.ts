@@ -186,7 +186,7 @@ export class HistoryChecker {
       anomalyCount: this.#findings.count,
       worst: worst && { anomaly: worst, fault: this.#faultBefore(worst) },
       faults,
-      effects: this.#effects.effectsOf(faults, this.#begun?.nodes ?? []),
+      effects: this.#effects.effectsOf(faults, this.#begun?.nodes ?? [], this.#begun?.sessionTimeoutMs),
       crashes: this.#crashes,
       undecided: this.#undecided,
       replicationFactors: [...this.#replicationFactors.values()],

@@ -86,12 +86,23 @@ function doubtsOf(evidence: Evidence): readonly string[] {
     ended.ends.length !== begun.partitions && 'The history lacks the end of some partitions.',
     ended.missedFaults > 0 && `${plural(ended.missedFaults, 'fault')} could not be injected; the history shows why.`,
     ...undecided,
-    effects.faults.length === 0 && begun.allowsNoEffect !== true && `${effectsText(evidence)}${advice}`,
+    effects.faults.length === 0 &&
+      begun.allowsNoEffect !== true &&
+      !mayLackEffects(evidence) &&
+      `${effectsText(evidence)}${advice}`,
   ].filter((reason) => reason !== false)
 }
 
+/** Releases up to 0.8.0 recorded no elections, so their histories cannot show that a fault had no effect. */
+function mayLackEffects({ ended, faults, effects }: Evidence): boolean {
+  const isEarlierRelease = ended !== undefined && ended.isSettled === undefined && effects.elections === null
+  return isEarlierRelease && effects.faults.length === 0 && faults.some(({ kind }) => kind !== 'client')
+}
+
 /** Describes what the faults have caused. */
-export function effectsText({ faults, effects }: Evidence): string {
+export function effectsText(evidence: Evidence): string {
+  const { faults, effects } = evidence
+  if (mayLackEffects(evidence)) return 'This history of an earlier release does not show whether a fault had an effect.'
   if (faults.length === 0) return 'No fault was observed.'
   if (effects.faults.length === 0) return 'No fault had an effect on the load.'
   const { leaderChanges, elections, isrShrinks, restarts, endured } = effects

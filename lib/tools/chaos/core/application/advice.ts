@@ -182,7 +182,7 @@ const descriptions = {
     cause:
       'The client library is blocked in a transaction, because it has not found the group coordinator again after a fault.',
     check:
-      'This is a known bug of librdkafka and its bindings, such as confluent-kafka (issue 5511). Look for send_offsets_to_transaction in a thread dump.',
+      'If the client is librdkafka or a binding such as confluent-kafka, look for send_offsets_to_transaction in a thread dump: that library has such a bug (issue 5511).',
     fix: 'Exit the process when a transaction takes too long, because the call can ignore its own timeout.',
   },
   blocked: {

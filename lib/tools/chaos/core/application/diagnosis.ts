@@ -336,7 +336,10 @@ export function diagnoseUnfinished({ seen, habits, partition, input }: Case): Di
       !keepsExiting &&
       !hasNoOwner &&
       habits.isTransactional &&
-      sendFaultsDuring(seen, habits.lastOutputAt - aftermathMs, habits.lastOutputAt + aftermathMs).length > 0,
+      sendFaultsDuring(seen, habits.lastOutputAt - aftermathMs, habits.lastOutputAt + aftermathMs).some(
+        // These faults do not move the coordinator.
+        ({ kind }) => !/slow|skew/.test(kind),
+      ),
     blocked: !keepsExiting && !hasNoOwner,
   }
   const moments = [
