@@ -20,6 +20,7 @@ export interface EventQuery {
 
 /** The next events, and the state of the broker that has sent them. */
 export interface EventPage {
+  readonly clusterId: string
   readonly events: readonly MetadataEvent[]
   readonly nextOffset: Offset
   readonly endOffset: Offset

@@ -1,6 +1,7 @@
 /** Describes each event of the metadata log in one sentence. */
 import { type Acl, anyName } from '../../common/acls.ts'
 import { enumeration, nodeNames } from '../../common/enumeration.ts'
+import type { Timestamp } from '../../common/ids.ts'
 import type {
   ConfigEvent,
   ElectionEvent,
@@ -20,6 +21,24 @@ const quoted = (text: string): string => JSON.stringify(text)
 export function eventText(event: MetadataEvent): EventText {
   if (event.kind === 'leader' || event.kind === 'isr' || event.kind === 'reassignment') return partitionsText(event)
   return { text: sentenceOf(event), style: styleOf(event) }
+}
+
+/** A live view shows at most this many events. */
+export const maxRecentEvents = 100
+
+/** An event in a timeline. */
+export interface TimelineEntry {
+  readonly at: Timestamp
+  readonly text: string
+  readonly tone: 'bad' | 'good' | 'plain'
+}
+
+/** Describes an event for a timeline that ends at `now`. An unknown or later time is replaced by that time. */
+export function timelineEntry(event: MetadataEvent, now: Timestamp): TimelineEntry {
+  const { text, style } = eventText(event)
+  const isRecovery = event.kind === 'node' && (event.change === 'unfenced' || event.change === 'diskRecovered')
+  const at = event.timestamp < 0 ? now : Math.min(event.timestamp, now)
+  return { at, text, tone: style === 'red' ? 'bad' : isRecovery ? 'good' : 'plain' }
 }
 
 function styleOf(event: MetadataEvent): EventText['style'] {
@@ -74,7 +93,8 @@ function electionText({ epoch, nodeId, previousNodeId, reason }: ElectionEvent):
     contactLost: `it stopped receiving responses from ${previous}`,
     reelected: 'its previous epoch had ended without a successor',
   }
-  return `Node ${nodeId} was elected controller for epoch ${epoch}: ${reasons[reason ?? ''] ?? reason}.`
+  const why = reason === null ? '' : `: ${reasons[reason] ?? reason}`
+  return `Node ${nodeId} was elected controller for epoch ${epoch}${why}.`
 }
 
 function nodeText({ nodeId, change, reason }: NodeEvent): string {

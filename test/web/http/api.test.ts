@@ -138,6 +138,27 @@ t.test('streams topic and partition changes as server-sent events', async (t) =>
   t.strictSame(await namesAddedBy(() => ask('DELETE', '/api/topics/new')), [], 'a deletion adds nothing')
 })
 
+t.test('streams the events of the metadata log, and resumes after a token of the same cluster', async (t) => {
+  const readUntil = (token, last) => {
+    const texts = []
+    return eventsUntil(`${url}/api/live?events=${token}`, (event, { state, events }) => {
+      if (event !== 'events') return undefined
+      texts.push(...events.map(({ text }) => text).filter((text) => text.startsWith('Topic logged ')))
+      return texts.includes(last) ? { state, texts } : undefined
+    })
+  }
+  const [created, deleted] = [
+    'Topic logged was created with 1 partition and replication factor 1.',
+    'Topic logged was deleted.',
+  ]
+  await ask('POST', '/api/topics', { name: 'logged', partitions: 1 })
+  const { state } = await readUntil('', created)
+  const resumed = readUntil(state, deleted)
+  await ask('DELETE', '/api/topics/logged')
+  t.strictSame((await resumed).texts, [deleted])
+  t.strictSame((await readUntil('999999.other-cluster', deleted)).texts, [created, deleted])
+})
+
 t.test("reports a group's lag, and resets its offsets after a preview", async (t) => {
   const { Consumer } = await import('../../../lib/client/index.ts')
   const consumer = new Consumer({

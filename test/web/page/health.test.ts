@@ -4,7 +4,7 @@ import t from 'tap'
 import { noTraffic } from '../../../lib/common/traffic.ts'
 import { mergeTraffic, trafficPoints } from '../../../lib/web/page/charts/traffic-series.ts'
 import { drawnOffsets } from '../../../lib/web/page/live/drawn-offsets.ts'
-import { momentsOf } from '../../../lib/web/page/live/moments.ts'
+import { marksOf } from '../../../lib/web/page/live/moments.ts'
 import { emptyPicture, nextPicture } from '../../../lib/web/page/live/picture.ts'
 import { factsOf } from '../../support/health-facts.ts'
 import { assess } from '../../../lib/common/health/assessment.ts'
@@ -73,8 +73,5 @@ t.test('adds up the traffic of all nodes, and keeps what a failed or restarted n
 
 t.test('omits events of a kind that only a later release knows', async (t) => {
   const events = ['leads', 'later', 'constructor'].map((kind) => ({ at: 1, kind, nodeId: 2, count: 3 }))
-  t.strictSame(
-    momentsOf(events).map(({ text }) => text),
-    ['Node 2 became the leader of 3 partitions.'],
-  )
+  t.strictSame(marksOf(events), [{ at: 1, tone: 'plain', mark: 'new leaders' }])
 })

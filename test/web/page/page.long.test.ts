@@ -202,8 +202,8 @@ async function playSaved(t: Test, page: Page, path: string, leader: number): Pro
   const slider = page.getByLabel('Time', { exact: true })
   await slider.focus()
   await page.keyboard.press('End')
-  await page.getByText(`Node ${leader} is back.`).first().waitFor()
+  await page.getByText(`Node ${leader} registered again after a restart.`).first().waitFor()
   await page.keyboard.press('Home')
-  await page.getByText(`Node ${leader} is back.`).first().waitFor({ state: 'hidden' })
+  await page.getByText(`Node ${leader} registered again after a restart.`).first().waitFor({ state: 'hidden' })
   t.equal(await leaderOn(page), leader, 'the recording shows the first leader again')
 }

@@ -48,14 +48,25 @@ function recorded(events: readonly LiveEvent[], maxSize = Infinity): Recording {
 }
 
 const sentences = [
-  'Node 1 is no longer in sync with orders/0, orders/1, orders/2 and 2 more.',
-  'Node 2 now leads orders/0, orders/1, orders/2 and 2 more.',
-  'Node 1 is fenced: it is down or cannot reach the controller.',
-  'Node 1 is back.',
-  'Node 1 is in sync again with orders/0, orders/1, orders/2 and 2 more.',
+  'Node 2 became leader of orders/0-4, and node 1 left the ISR of orders/0-4.',
+  'Node 1 was fenced.',
+  'Node 1 was unfenced, and can lead partitions.',
+  'Node 1 joined the ISR of orders/0-4.',
 ]
 
-t.test('describes a failover in the timeline, but not the initial state', async (t) => {
+const logged = (at: number, texts: readonly string[]): LiveEvent => ({
+  kind: 'events',
+  data: { at, state: '1.c', events: texts.map((text) => ({ at, text, tone: 'plain' })) },
+})
+
+t.test('shows only the events of the metadata log if the cluster provides them', async (t) => {
+  t.strictSame(
+    recorded([logged(900, []), ...failover, logged(6200, ['a', 'b'])]).moments.map(({ text }) => text),
+    ['a', 'b'],
+  )
+})
+
+t.test('describes a failover of a cluster without events, but not the initial state', async (t) => {
   t.strictSame(
     recorded(failover).moments.map(({ text }) => text),
     sentences,
@@ -107,9 +118,13 @@ t.test("merges a partition's history into the timeline without duplicates", asyn
   t.equal(recording.range.to, 6100, "fetching the history does not advance the recording's time")
 })
 
-t.test('evicts old events together with their timeline entries', async (t) => {
-  const recording = recorded(failover, 500)
+t.test('evicts old events together with their timeline entries, but keeps the last hundred entries', async (t) => {
+  const texts = Array.from({ length: 150 }, (_, index) => String(index))
+  const recording = recorded([logged(900, texts), ...failover], 500)
   t.equal(recording.range.to, 6100)
-  t.ok(recording.range.from >= 2100)
-  t.notOk(recording.moments.some(({ text }) => text === sentences[0]))
+  t.equal(recording.range.from, 2000)
+  t.strictSame(
+    recording.moments.map(({ text }) => text),
+    texts.slice(50),
+  )
 })

@@ -20,7 +20,7 @@ try {
   await page.goto(`${url}/#/live/orders`)
   await setTimeout(15_000)
   await page.getByRole('button', { name: 'Kill node 1' }).click()
-  await page.getByText('Node 1 is fenced').waitFor()
+  await page.getByText('Node 1 was fenced').waitFor()
   await page.mouse.move(0, 0)
   await setTimeout(3000)
   await page.screenshot({ path: 'docs/failover.png' })

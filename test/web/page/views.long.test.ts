@@ -346,7 +346,7 @@ async function failure(t, { page, url, cli, ask, folder, bootstrapServers }): Pr
   await navigate(page, 'Overview')
   await cli('chaos kill 3')
   await page.getByRole('heading', { name: 'The cluster is degraded' }).waitFor()
-  await page.getByRole('list', { name: 'Events' }).getByText('Node 3 is fenced').last().waitFor()
+  await page.getByRole('list', { name: 'Events' }).getByText('Node 3 was fenced').last().waitFor()
   await shows(page, 'Nodes up', '2 of 3')
   const trouble = page.getByRole('region', { name: 'Partitions in trouble' }).getByRole('listitem')
   await trouble.filter({ hasText: 'orders' }).getByText('1 under-replicated').waitFor()

@@ -1,8 +1,8 @@
 /** Keeps the state of a cluster up to date. Events say when the partitions have changed, so they are not polled. */
 import { describeTraffic } from '../../../client/admin/traffic.ts'
-import { isHistoryUnsupported } from '../../../client/admin/history.ts'
 import type { Cluster, TopicInfo } from '../../../client/cluster.ts'
-import { EventReader } from '../../../client/events/event-reader.ts'
+import { maxRecentEvents } from '../../../client/events/event-text.ts'
+import { recentEvents } from '../../../client/events/recent-events.ts'
 import { HealthCollector, type Observation } from '../../../client/health/collector.ts'
 import { withTimeLimit } from '../../../client/time-limit.ts'
 import type { Millis, NodeId } from '../../../common/ids.ts'
@@ -21,8 +21,6 @@ const stepTimeoutMs: Millis = 1000
 const [minIntervalMs, maxIntervalMs]: readonly [Millis, Millis] = [1000, 5000]
 /** A large cluster is polled less often, so that the view takes only this share of the time. */
 const busyShare = 0.03
-const eventsSinceMs: Millis = 3_600_000
-const maxEvents = 100
 
 /** The latest observations of one cluster. */
 export class LiveCluster {
@@ -50,7 +48,7 @@ export class LiveCluster {
   /** Runs until the signal, and until the client is closed. */
   async run(signal: AbortSignal): Promise<void> {
     signal.addEventListener('abort', () => this.refresh())
-    await Promise.all([this.#followEvents(signal), this.#poll(signal)])
+    await Promise.all([this.#followEvents(), this.#poll(signal)])
   }
 
   /** Observes the cluster again without waiting for the interval. */
@@ -60,21 +58,15 @@ export class LiveCluster {
     this.#wake.abort()
   }
 
-  async #followEvents(signal: AbortSignal): Promise<void> {
-    const since = this.#cluster.deps.clock.now() - eventsSinceMs
-    const reader = new EventReader(this.#cluster, { from: 0, since, wantsRecords: false })
-    try {
-      for await (const page of reader.stored(maxIntervalMs)) this.#add(page.events)
-    } catch (error) {
-      if (isHistoryUnsupported(error)) this.events = undefined
-    }
-    if (this.events === undefined || signal.aborted) return
-    for await (const page of reader.follow()) this.#add(page?.events ?? [])
+  async #followEvents(): Promise<void> {
+    for await (const page of recentEvents(this.#cluster, 0))
+      if (page === 'unsupported') this.events = undefined
+      else this.#add(page.events)
   }
 
   #add(events: readonly MetadataEvent[]): void {
     if (events.length === 0) return
-    this.events = [...(this.events ?? []), ...events].slice(-maxEvents)
+    this.events = [...(this.events ?? []), ...events].slice(-maxRecentEvents)
     this.#onChange()
     this.refresh()
   }

@@ -10,6 +10,7 @@ import type { Kafka } from '../kafka.ts'
 import type { HttpOptions } from '../types.ts'
 import { delay } from '../../../io/delay.ts'
 import { eventText, eventType, streamed, type StreamDeps, type Write } from '../stream.ts'
+import { EventFeed } from './event-feed.ts'
 import { GroupProgress } from './group-progress.ts'
 import { PartitionHealthReader } from './partition-health.ts'
 import { PartitionMetricsReader, type WatchedTopic } from './partition-metrics.ts'
@@ -22,6 +23,7 @@ const parameters = v.object({
   topics: v.optional(v.string()),
   partitions: v.optional(v.string()),
   group: v.optional(v.string()),
+  events: v.optional(v.string()),
 })
 
 const clusterMs: Millis = 1000
@@ -29,6 +31,7 @@ const healthMs: Millis = 500
 const topicsMs: Millis = 100
 const partitionsMs: Millis = 100
 const groupMs: Millis = 1000
+const eventsRetryMs: Millis = 1000
 /**
  * An event is sent at least this often even if nothing has changed, so that clients can tell how fresh their data is.
  */
@@ -45,6 +48,7 @@ export function liveRoutes(
 ): Hono {
   const routes = new Hono()
   const health = new PartitionHealthReader(topology, kafka.deps.clock)
+  const feed = new EventFeed(kafka)
   routes.get('/live', (context) => {
     const params = query(context, parameters)
     const watched = watchedTopics(params.partitions ?? '')
@@ -77,6 +81,10 @@ export function liveRoutes(
       }
       if (params.topics !== undefined)
         parts.push(repeat('topics', topicsMs, topicChanges(kafka, topology, params.topics, write, ended)))
+      if (params.events !== undefined) {
+        const send = feed.sender(params.events, (event) => write(eventText('events', event)), ended)
+        parts.push(repeat('events', eventsRetryMs, send))
+      }
       if (params.group !== undefined) {
         const progress = new GroupProgress(kafka, params.group)
         parts.push(repeat('group', groupMs, async () => write(eventText('group', await progress.read()))))

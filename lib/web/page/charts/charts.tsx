@@ -37,8 +37,8 @@ function Chart({ title, labels, rows, format, formatAxis, traffic, problem }: Ch
   // All charts of a view cover the same period, so that their markers line up.
   const to = store.recording.picture.at
   const oldest = Math.min(traffic.points?.[0]?.at ?? rows?.[0]?.[0] ?? to, to - minRangeMs)
-  const latest = useRef<ReturnType<PlotSettings['current']>>({ range: [0, 0], moments: [] })
-  latest.current = { range: [Math.max(oldest, to - historyMs), to], moments: traffic.moments }
+  const latest = useRef<ReturnType<PlotSettings['current']>>({ range: [0, 0], marks: [] })
+  latest.current = { range: [Math.max(oldest, to - historyMs), to], marks: traffic.marks }
   useEffect(() => {
     if (host.current === null) return undefined
     const settings = { lines: labels.length, formatAxis, current: () => latest.current, onHover: setHovered }
@@ -48,7 +48,7 @@ function Chart({ title, labels, rows, format, formatAxis, traffic, problem }: Ch
   useEffect(() => {
     const columns = labels.map((_, line) => (rows ?? []).map((row) => row[line + 1] ?? null))
     plot.current?.show([(rows ?? []).map(([at]) => at), ...columns])
-  }, [rows, traffic.moments, to === 0])
+  }, [rows, traffic.marks, to === 0])
   const row = rows?.at(hovered ?? -1)
   return (
     <section class="card chart" aria-label={title}>

@@ -1,6 +1,6 @@
 /** Draws a time series with uPlot, in the colours of the current theme, and marks events on it. */
 import uPlot from 'uplot'
-import type { Moment } from '../live/moments.ts'
+import type { Mark } from '../live/moments.ts'
 import { time } from '../parts/text.ts'
 
 const height = 148
@@ -12,7 +12,7 @@ const tickSteps = [10, 15, 30, 60, 120, 180, 300].map((seconds) => seconds * 100
 export interface PlotSettings {
   readonly lines: number
   readonly formatAxis: (value: number) => string
-  readonly current: () => { readonly range: readonly [number, number]; readonly moments: readonly Moment[] }
+  readonly current: () => { readonly range: readonly [number, number]; readonly marks: readonly Mark[] }
   /** Called with the index of the point under the pointer, or with undefined when the pointer leaves. */
   readonly onHover: (index: number | undefined) => void
 }
@@ -49,7 +49,7 @@ export function createPlot(host: HTMLElement, { lines, formatAxis, current, onHo
     ],
     series: [{}, ...series],
     hooks: {
-      draw: [(plot) => drawMarks(plot, host, current().moments)],
+      draw: [(plot) => drawMarks(plot, host, current().marks)],
       setCursor: [({ cursor }) => onHover(cursor.idx ?? undefined)],
     },
   }
@@ -80,16 +80,16 @@ const markColors = { bad: 'bad', good: 'good', plain: 'quiet' } as const
 /** The marker of one or several events that are too close to each other to be told apart. */
 interface Marker {
   readonly x: number
-  readonly tone: Moment['tone']
+  readonly tone: Mark['tone']
   readonly labels: Set<string>
 }
 
 const minMarkerPixels = 8
 
 /** Groups the visible events into markers, faults first. */
-function markersOf(plot: uPlot, moments: readonly Moment[]): readonly Marker[] {
+function markersOf(plot: uPlot, marks: readonly Mark[]): readonly Marker[] {
   const markers: Marker[] = []
-  for (const { at, mark, tone } of moments.toSorted((a, b) => Number(b.tone === 'bad') - Number(a.tone === 'bad'))) {
+  for (const { at, mark, tone } of marks.toSorted((a, b) => Number(b.tone === 'bad') - Number(a.tone === 'bad'))) {
     const x = Math.round(plot.valToPos(at, 'x', true))
     if (mark === undefined || x < plot.bbox.left || x > plot.bbox.left + plot.bbox.width) continue
     const near = markers.find((marker) => Math.abs(marker.x - x) < minMarkerPixels * devicePixelRatio)
@@ -100,7 +100,7 @@ function markersOf(plot: uPlot, moments: readonly Moment[]): readonly Marker[] {
 }
 
 /** Draws a dashed line for each marker, and its label unless that would overlap an earlier one. */
-function drawMarks(plot: uPlot, host: HTMLElement, moments: readonly Moment[]): void {
+function drawMarks(plot: uPlot, host: HTMLElement, marks: readonly Mark[]): void {
   const { ctx, bbox } = plot
   const taken: (readonly [left: number, right: number])[] = []
   ctx.save()
@@ -109,7 +109,7 @@ function drawMarks(plot: uPlot, host: HTMLElement, moments: readonly Moment[]): 
   ctx.textBaseline = 'bottom'
   ctx.lineWidth = devicePixelRatio
   ctx.setLineDash([3 * devicePixelRatio, 3 * devicePixelRatio])
-  for (const { x, tone, labels } of markersOf(plot, moments)) {
+  for (const { x, tone, labels } of markersOf(plot, marks)) {
     ctx.strokeStyle = ctx.fillStyle = colorOf(host, markColors[tone])
     ctx.beginPath()
     ctx.moveTo(x, bbox.top)

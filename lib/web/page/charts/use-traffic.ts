@@ -1,7 +1,7 @@
 /** Loads the recent traffic and events of the cluster. */
 import { useMemo } from 'preact/hooks'
 import type { TrafficJson } from '../../http/api/traffic.ts'
-import { type Moment, momentsOf } from '../live/moments.ts'
+import { type Mark, marksOf } from '../live/moments.ts'
 import { usePolled } from '../parts/action.tsx'
 import { time } from '../parts/text.ts'
 import { useStore } from '../store.ts'
@@ -25,7 +25,7 @@ export interface Traffic {
   /** Undefined until the first response. */
   readonly points: readonly TrafficPoint[] | undefined
   /** The events that the nodes have recorded, and the injected faults that this tab has seen, oldest first. */
-  readonly moments: readonly Moment[]
+  readonly marks: readonly Mark[]
   readonly problem: string | undefined
   /** Names the nodes whose traffic is missing from the points. It is empty if none is missing. */
   readonly gaps: string
@@ -37,9 +37,9 @@ export function useTraffic(topic?: string): Traffic {
   const path = `/api/traffic${topic === undefined ? '' : `?topic=${encodeURIComponent(topic)}`}`
   const { data, problem } = usePolled<TrafficJson>(path, refreshMs)
   const points = useMemo(() => data && trafficPoints(remember(path, data)), [data])
-  const moments = useMemo(
+  const marks = useMemo(
     () =>
-      [...momentsOf(data?.events ?? []), ...seen.filter(({ mark }) => mark !== undefined)].sort((a, b) => a.at - b.at),
+      [...marksOf(data?.events ?? []), ...seen.filter(({ mark }) => mark !== undefined)].sort((a, b) => a.at - b.at),
     [data, seen],
   )
   const gaps = (picture.cluster?.nodes ?? []).flatMap(({ id }) => {
@@ -48,7 +48,7 @@ export function useTraffic(topic?: string): Traffic {
     if (since === undefined) return [`The traffic of node ${id} is not available.`]
     return since - from > startupMs ? [`The traffic of node ${id} is included from ${time(since)}.`] : []
   })
-  return { points, moments, problem, gaps: gaps.join(' ') }
+  return { points, marks, problem, gaps: gaps.join(' ') }
 }
 
 function remember(path: string, response: TrafficJson): TrafficByNode {

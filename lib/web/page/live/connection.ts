@@ -51,6 +51,8 @@ export class Connection {
   #query = ''
   /** The token of the last topics event, which lets a new stream send only the topics that have changed. */
   #topicsState = ''
+  /** The token of the last entries of the timeline, after which a new stream continues. */
+  #eventsState = ''
   #authorization: string | undefined
   #isUnauthorized = false
   #timeout: ReturnType<typeof setTimeout> | undefined
@@ -116,7 +118,7 @@ export class Connection {
     this.#stream = stream
     this.#isUnauthorized = false
     const [base = ''] = this.#bases
-    const queryString = this.#query.replace('topics=', `topics=${this.#topicsState}`)
+    const queryString = `${this.#query.replace('topics=', `topics=${this.#topicsState}`)}&events=${encodeURIComponent(this.#eventsState)}`
     void this.#readSession(stream)
     try {
       await readEvents(`${base}/api/live?${queryString}`, this.headers, stream.signal, {
@@ -129,6 +131,7 @@ export class Connection {
           this.#lastEventAt = Date.now()
           const event = { kind, data: JSON.parse(data) as unknown } as LiveEvent
           if (event.kind === 'topics') this.#topicsState = event.data.state ?? ''
+          if (event.kind === 'events') this.#eventsState = event.data.state ?? this.#eventsState
           this.#onEvent(event, data.length)
         },
       })

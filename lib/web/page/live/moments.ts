@@ -1,54 +1,47 @@
 /**
- * Builds timeline entries from the differences between two snapshots: node failures, leader changes and ISR changes.
+ * Builds the timeline entries that the metadata log does not provide: injected faults, and the changes of a cluster
+ * without events, such as Apache Kafka. Both follow from the differences between two snapshots.
  */
-import { plural } from '../../../common/quantities.ts'
+import { type TimelineEntry, timelineEntry } from '../../../client/events/event-text.ts'
+import { faultText } from '../../../common/fault-text.ts'
+import type { EventBody, PartitionRoles, SharedChange } from '../../../common/metadata-events.ts'
 import type { ClusterEvent, ClusterEventKind } from '../../../common/traffic.ts'
 import type { PartitionHistory } from '../../http/api/topics.ts'
+import type { PartitionMetrics } from '../../http/live/partition-metrics.ts'
 import { partitionName, type Picture } from './picture.ts'
-import { faultText } from '../../../common/fault-text.ts'
 
 /** An entry in the timeline. */
-export interface Moment {
-  readonly at: number
-  readonly text: string
-  readonly tone: 'bad' | 'good' | 'plain'
+export interface Moment extends TimelineEntry {
   /** The partition, such as "orders/0", if the entry comes from the partition's history. */
   readonly partition?: string
   /** A short label for the marker in charts. Entries without one are not marked. */
   readonly mark?: string
 }
 
-type Report = (tone: Moment['tone'], text: string, mark?: string) => void
+/** A marker in charts. */
+export type Mark = Omit<Moment, 'text'>
 
-const namedPartitions = 3
-
-const fencedText = (id: number): string => `Node ${id} is fenced: it is down or cannot reach the controller.`
-const electionText = (id: number, epoch: number): string => `Node ${id} was elected controller for epoch ${epoch}.`
-
-/** Converts the events that a node has recorded. Events of a kind that this release does not know are omitted. */
-export function momentsOf(events: readonly ClusterEvent[]): readonly Moment[] {
-  return events.flatMap(({ at, kind, nodeId, count }) => {
-    const partitions = plural(count, 'partition')
-    const byKind: Readonly<Record<ClusterEventKind, Omit<Moment, 'at'>>> = {
-      fenced: { tone: 'bad', text: fencedText(nodeId), mark: `node ${nodeId} fenced` },
-      unfenced: { tone: 'good', text: `Node ${nodeId} is up.`, mark: `node ${nodeId} up` },
-      controller: { tone: 'plain', text: electionText(nodeId, count), mark: 'election' },
-      leads: { tone: 'plain', text: `Node ${nodeId} became the leader of ${partitions}.`, mark: 'new leaders' },
-      offline: { tone: 'bad', text: `There is no leader for ${partitions}.`, mark: 'offline' },
-      leftIsr: { tone: 'bad', text: `Node ${nodeId} is no longer in sync with ${partitions}.` },
-      joinedIsr: { tone: 'good', text: `Node ${nodeId} is in sync with ${partitions}.` },
+/** Returns the markers for the events that a node has recorded with its traffic. */
+export function marksOf(events: readonly ClusterEvent[]): readonly Mark[] {
+  return events.flatMap(({ at, kind, nodeId }) => {
+    const byKind: Readonly<Partial<Record<ClusterEventKind, Omit<Mark, 'at'>>>> = {
+      fenced: { tone: 'bad', mark: `node ${nodeId} fenced` },
+      unfenced: { tone: 'good', mark: `node ${nodeId} up` },
+      controller: { tone: 'plain', mark: 'election' },
+      leads: { tone: 'plain', mark: 'new leaders' },
+      offline: { tone: 'bad', mark: 'offline' },
     }
-    return Object.hasOwn(byKind, kind) ? [{ at, ...byKind[kind as ClusterEventKind] }] : []
+    const known = Object.hasOwn(byKind, kind) ? byKind[kind as ClusterEventKind] : undefined
+    return known === undefined ? [] : [{ at, ...known }]
   })
 }
 
 /** Returns the entries for the changes from `before` to `after`. Nodes and partitions that are new produce none. */
 export function momentsBetween(before: Picture, after: Picture): readonly Moment[] {
-  const moments: Moment[] = []
-  const report: Report = (tone, text, mark) => moments.push({ at: after.at, text, tone, ...(mark && { mark }) })
-  if (after.cluster !== before.cluster) nodeMoments(before, after, report)
-  if (after.partitions !== before.partitions) partitionMoments(before, after, report)
-  return moments
+  const { at: timestamp, hasEvents } = after
+  const events = hasEvents ? [] : [...nodeEvents(before, after), ...partitionEvents(before, after)]
+  const entries = events.map((event) => timelineEntry({ ...event, offset: -1, timestamp }, timestamp))
+  return [...faultMoments(before, after), ...entries]
 }
 
 /** Merges a partition's history into the timeline, replacing any earlier history entries of that partition. */
@@ -60,48 +53,47 @@ export function withHistory(moments: readonly Moment[], history: PartitionHistor
   return [...moments.filter((moment) => moment.partition !== partition), ...entries].sort((a, b) => a.at - b.at)
 }
 
-function nodeMoments({ cluster: before, lastQuorum }: Picture, { cluster: after }: Picture, report: Report): void {
-  const previousNodes = new Map(before?.nodes.map((node) => [node.id, node]))
-  for (const { id, fenced, faults } of after?.nodes ?? []) {
-    const then = previousNodes.get(id)
-    if (then === undefined) continue
-    if (fenced && !then.fenced) report('bad', fencedText(id))
-    if (!fenced && then.fenced) report('good', `Node ${id} is back.`)
+function changedNodes({ cluster: before }: Picture, { cluster: after }: Picture) {
+  const previous = new Map(before === after ? [] : before?.nodes.map((node) => [node.id, node]))
+  return (after?.nodes ?? []).flatMap((now) => {
+    const then = previous.get(now.id)
+    return then === undefined ? [] : [{ id: now.id, now, then }]
+  })
+}
+
+function faultMoments(before: Picture, after: Picture): readonly Moment[] {
+  return changedNodes(before, after).flatMap(({ id, now: { fenced, faults }, then }): readonly Moment[] => {
     // The faults of a fenced node are unknown.
-    if (fenced || then.fenced) continue
+    if (fenced || then.fenced) return []
+    const [{ at }, what] = [after, faultText(faults)]
     if (faults.length > then.faults.length)
-      report('bad', `Node ${id} has a fault: ${faultText(faults)}.`, `node ${id}: ${faultText(faults)}`)
-    if (faults.length === 0 && then.faults.length > 0)
-      report('good', `Node ${id} no longer has any faults.`, `node ${id} repaired`)
-  }
-  const { leaderId = -1, leaderEpoch = -1 } = after?.quorum ?? {}
-  if (before !== undefined && leaderId >= 0 && leaderEpoch > (lastQuorum?.leaderEpoch ?? -1))
-    report('plain', electionText(leaderId, leaderEpoch))
+      return [{ at, tone: 'bad', text: `Node ${id} has a fault: ${what}.`, mark: `node ${id}: ${what}` }]
+    if (faults.length > 0 || then.faults.length === 0) return []
+    return [{ at, tone: 'good', text: `Node ${id} no longer has any faults.`, mark: `node ${id} repaired` }]
+  })
 }
 
-/** Reports one entry for all partitions that had the same change. */
-function partitionMoments(before: Picture, after: Picture, report: Report): void {
-  const left = new Map<number, string[]>()
-  const joined = new Map<number, string[]>()
-  const led = new Map<number, string[]>()
-  const add = (to: Map<number, string[]>, id: number, name: string): void =>
-    void to.set(id, [...(to.get(id) ?? []), name])
-  for (const [name, now] of after.partitions) {
-    const then = before.partitions.get(name)
-    if (then === undefined || then === now) continue
-    if (now.leader !== then.leader) add(led, now.leader, partitionName(now))
-    for (const id of then.isr) if (!now.isr.includes(id)) add(left, id, name)
-    for (const id of now.isr) if (!then.isr.includes(id)) add(joined, id, name)
-  }
-  for (const [id, names] of left) report('bad', `Node ${id} is no longer in sync with ${listed(names)}.`)
-  for (const [id, names] of led)
-    if (id < 0) report('bad', `${listed(names)}: no leader, so writes are not possible.`)
-    else report('plain', `Node ${id} now leads ${listed(names)}.`)
-  for (const [id, names] of joined) report('good', `Node ${id} is in sync again with ${listed(names)}.`)
+function nodeEvents(before: Picture, after: Picture): readonly EventBody[] {
+  const events = changedNodes(before, after).flatMap(({ id, now: { fenced }, then }): readonly EventBody[] =>
+    fenced === then.fenced ? [] : [{ kind: 'node', nodeId: id, change: fenced ? 'fenced' : 'unfenced', reason: null }],
+  )
+  const { leaderId: nodeId = -1, leaderEpoch: epoch = -1 } = after.cluster?.quorum ?? {}
+  const isElection = before.cluster !== undefined && nodeId >= 0 && epoch > (before.lastQuorum?.leaderEpoch ?? -1)
+  return isElection ? [...events, { kind: 'election', nodeId, epoch, previousNodeId: null, reason: null }] : events
 }
 
-function listed(names: readonly string[]): string {
-  const more = names.length - namedPartitions
-  if (more > 1) return `${names.slice(0, namedPartitions).join(', ')} and ${more} more`
-  return names.join(', ').replace(/, ([^,]*)$/, ' and $1')
+/** Returns one event for all partitions that have changed. */
+function partitionEvents(before: Picture, after: Picture): readonly EventBody[] {
+  if (after.partitions === before.partitions) return []
+  const changes = [...after.partitions].flatMap(([name, now]): readonly SharedChange[] => {
+    const then = before.partitions.get(name) ?? now
+    if (now.leader === then.leader && now.isr.toSorted().join() === then.isr.toSorted().join()) return []
+    const topics = [{ topic: now.topic, topicId: '', partitions: [[now.partition, now.leaderEpoch, -1] as const] }]
+    return [{ before: rolesOf(then), after: rolesOf(now), election: null, topics }]
+  })
+  return changes.length === 0 ? [] : [{ kind: 'leader', reason: null, because: null, fencing: null, changes }]
+}
+
+function rolesOf({ leader, replicas, isr }: PartitionMetrics): PartitionRoles {
+  return { leader, replicas, isr, elr: [], lastKnownElr: [], addingReplicas: [], removingReplicas: [] }
 }

@@ -1,6 +1,7 @@
 /** The web UI's model of the cluster. Each event of `/api/live` produces a new immutable snapshot (`Picture`). */
 import type { ClusterView } from '../../http/api/cluster.ts'
 import type { PartitionHistory, TopicSummary } from '../../http/api/topics.ts'
+import type { EventsEvent } from '../../http/live/event-feed.ts'
 import type { GroupProgress } from '../../http/live/group-progress.ts'
 import type { PartitionHealth } from '../../http/live/partition-health.ts'
 import type { PartitionsEvent, PartitionMetrics } from '../../http/live/partition-metrics.ts'
@@ -39,6 +40,7 @@ export type LiveEvent =
   | { readonly kind: 'topics'; readonly data: TopicsEvent }
   | { readonly kind: 'partitions'; readonly data: PartitionsEvent }
   | { readonly kind: 'group'; readonly data: GroupView }
+  | { readonly kind: 'events'; readonly data: EventsEvent }
   | { readonly kind: 'failure'; readonly data: FailureEvent }
   /** This event is fetched separately and does not come from the stream, but it is recorded like the others. */
   | { readonly kind: 'history'; readonly data: PartitionHistory }
@@ -61,6 +63,8 @@ export interface Picture {
   /** The time of each node's last response, keyed by node id. */
   readonly heardAt: Readonly<Record<number, number>>
   readonly group: GroupView | undefined
+  /** Whether the cluster provides the events of its metadata log. */
+  readonly hasEvents: boolean
   /** The current failure, if any, for each kind of event. */
   readonly failures: Readonly<Record<string, FailureEvent>>
 }
@@ -77,6 +81,7 @@ export const emptyPicture: Picture = {
   partitions: new Map(),
   heardAt: {},
   group: undefined,
+  hasEvents: false,
   failures: {},
 }
 
@@ -122,6 +127,8 @@ export function nextPicture(before: Picture, { kind, data }: LiveEvent): Picture
     }
     case 'group':
       return { ...picture, group: data }
+    case 'events':
+      return { ...picture, hasEvents: data.state !== null }
   }
 }
 

@@ -1,4 +1,5 @@
 /** Records the events of the last few minutes, so that users can rewind the live view or save it. */
+import { maxRecentEvents } from '../../../client/events/event-text.ts'
 import { type Moment, momentsBetween, withHistory } from './moments.ts'
 import { emptyPicture, type LiveEvent, nextPicture, type Picture } from './picture.ts'
 
@@ -61,7 +62,7 @@ export class Recording {
     this.#size += size
     if (before.partitions.size === 0 && picture.partitions.size > 0) this.#fullSince = picture.at
     if (event.kind === 'history') this.#moments = withHistory(this.#moments, event.data)
-    const moments = momentsBetween(before, picture)
+    const moments = event.kind === 'events' ? event.data.events : momentsBetween(before, picture)
     if (moments.length > 0) this.#moments = [...this.#moments, ...moments]
     if (this.#size > this.#maxSize) this.#evict()
   }
@@ -73,7 +74,8 @@ export class Recording {
     this.#first = this.#steps[gone - 1]?.picture ?? this.#first
     this.#steps = this.#steps.slice(gone)
     const { from } = this.range
-    this.#moments = this.#moments.filter(({ at }) => at >= from)
+    const newest = this.#moments.length - maxRecentEvents
+    this.#moments = this.#moments.filter(({ at }, index) => at >= from || index >= newest)
   }
 
   /** Returns the snapshot at a time, or the oldest snapshot if the time is earlier. */

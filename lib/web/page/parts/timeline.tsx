@@ -1,14 +1,11 @@
 /** The timeline of cluster events, with controls for rewinding the live view. */
-import type { TrafficJson } from '../../http/api/traffic.ts'
-import { momentsOf } from '../live/moments.ts'
+import { maxRecentEvents } from '../../../client/events/event-text.ts'
 import { useStore } from '../store.ts'
 import { saveFile } from '../save.ts'
-import { useData } from './action.tsx'
 import { Events } from './events.tsx'
 import { Empty } from './layout.tsx'
 import { time } from './text.ts'
 
-const shownMoments = 100
 /** The distance that an arrow key moves the slider. */
 const sliderStepMs = 200
 
@@ -16,13 +13,7 @@ const sliderStepMs = 200
 export function Timeline() {
   const { recording, moments, shownAt, connection, picture, show } = bound(useStore())
   const { from, to } = recording.range
-  // Events from before the web UI was opened come from the history that the nodes have recorded.
-  const earlier = momentsOf(useData<TrafficJson>('/api/traffic').data?.events ?? []).filter(({ at }) => at < from)
-  // Omit this tab's own entries for that earlier period, because they would duplicate the nodes' events.
-  const seen = moments.filter(
-    ({ at, partition, mark }) => at >= from || earlier.length === 0 || (partition ?? mark) !== undefined,
-  )
-  const past = [...earlier, ...seen].filter(({ at }) => at <= (shownAt ?? to)).sort((a, b) => a.at - b.at)
+  const past = moments.filter(({ at }) => at <= (shownAt ?? to)).sort((a, b) => a.at - b.at)
   // The slider can only take whole steps, so its end is rounded up.
   const end = from + Math.ceil((to - from) / sliderStepMs) * sliderStepMs
   return (
@@ -62,7 +53,7 @@ export function Timeline() {
           </>
         )}
       </div>
-      <Events moments={past.slice(-shownMoments)} rewindTo={(at) => (at < from ? undefined : () => show(at))} />
+      <Events moments={past.slice(-maxRecentEvents)} rewindTo={(at) => (at < from ? undefined : () => show(at))} />
       {past.length === 0 && (
         <Empty icon="live" title="Nothing has happened yet">
           {connection?.canInjectFaults === true ? 'Kill a node and see who takes over.' : undefined}

@@ -23,7 +23,7 @@ const maxEvents = 20
 
 /** The overview. */
 export function OverviewView() {
-  const { picture } = useStore()
+  const { picture, moments } = useStore()
   useWatch({})
   const traffic = useTraffic()
   const groups = useRatedGroups()
@@ -43,10 +43,10 @@ export function OverviewView() {
           <Groups state={groups} />
         </Card>
         <Card title="Recent events" aside={<a href={linkTo('live')}>Watch live</a>}>
-          {traffic.moments.length > 0 ? (
-            <Events moments={traffic.moments.slice(-maxEvents)} />
+          {moments.length > 0 ? (
+            <Events moments={moments.slice(-maxEvents)} />
           ) : (
-            <Empty icon="live" title={traffic.problem ?? 'No failures or elections'} />
+            <Empty icon="live" title={picture.failures['events']?.message ?? 'No events were observed'} />
           )}
         </Card>
       </div>

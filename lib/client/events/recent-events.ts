@@ -1,0 +1,23 @@
+/** The events for live views: those of the recent past, and then each new one. */
+import type { Millis, Offset } from '../../common/ids.ts'
+import { isHistoryUnsupported } from '../admin/history.ts'
+import type { Cluster } from '../cluster.ts'
+import { type EventPage, EventReader } from './event-reader.ts'
+
+const recentMs: Millis = 24 * 3_600_000
+const timeoutMs: Millis = 5000
+
+/**
+ * Yields pages until the client is closed. It yields `unsupported` and ends if the brokers provide no events, as those
+ * of Apache Kafka. Throws ResponseError and ReplacedClusterError.
+ */
+export async function* recentEvents(cluster: Cluster, from: Offset): AsyncGenerator<EventPage | 'unsupported'> {
+  const reader = new EventReader(cluster, { from, since: cluster.deps.clock.now() - recentMs, wantsRecords: false })
+  try {
+    yield* reader.stored(timeoutMs)
+  } catch (error) {
+    if (isHistoryUnsupported(error)) return yield 'unsupported'
+    // The follower waits for a cluster that is down, and throws any other error again.
+  }
+  for await (const page of reader.follow()) if (page !== undefined) yield page
+}
