@@ -19,8 +19,8 @@ export interface Rates {
 
 const stepTimeoutMs: Millis = 1000
 const [minIntervalMs, maxIntervalMs]: readonly [Millis, Millis] = [1000, 5000]
-/** A large cluster is polled less often, so that the view takes only this share of the time. */
-const busyShare = 0.03
+/** A large cluster is polled less often, because each observation costs more. */
+const msPerPartition: Millis = 1
 
 /** The latest observations of one cluster. */
 export class LiveCluster {
@@ -85,7 +85,8 @@ export class LiveCluster {
       const costMs = clock.monotonic() - startedAt
       this.#onChange()
       void this.#readRates(this.observation)
-      await delay(clock, Math.min(Math.max(minIntervalMs, costMs / busyShare), maxIntervalMs), this.#wake.signal)
+      const intervalMs = msPerPartition * (this.described?.partitions?.length ?? 0)
+      await delay(clock, Math.min(Math.max(minIntervalMs, intervalMs), maxIntervalMs), this.#wake.signal)
       // The events of a restart arrive in a burst.
       await delay(clock, Math.min(costMs, 200), signal)
     }

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import t from 'tap'
 import { assertExcludes, assertMatch, containing } from '../../../support/assertions.ts'
-import { startChild } from '../../../support/children.ts'
+import { runChild, startChild } from '../../../support/children.ts'
 import { commandsWith } from '../../../support/commands.ts'
 import { patientDetectors, setOptions } from '../../../support/failure-detectors.ts'
 import { program, removeClusterFolder, temporaryFolder } from '../../../support/node-process.ts'
@@ -21,7 +21,7 @@ await output(
 await output('topic create orders -p 30')
 
 async function open(t, columns: number, rows: number) {
-  const command = `stty cols ${columns} rows ${rows}; "${process.execPath}" "${program}" watch; echo "exit $?"; stty -a`
+  const command = `tty; stty cols ${columns} rows ${rows}; "${process.execPath}" "${program}" watch; echo "exit $?"; stty -a`
   const child = await startChild('script', ['-qec', command, '/dev/null'], { env: { ...process.env, ...env } })
   t.teardown(() => void child.process.kill())
   /** Each frame starts in the top left corner, and ends by clearing the rest of the screen. */
@@ -31,6 +31,7 @@ async function open(t, columns: number, rows: number) {
     )
   return {
     frames,
+    resize: (size: string) => runChild('stty', ['-F', /^\S+/.exec(child.stdout())[0], ...size.split(' ')]),
     press: (keys: string) => child.process.stdin.write(keys),
     shows: (...patterns: RegExp[]) =>
       until(
@@ -88,6 +89,22 @@ t.test('a name cannot operate a small terminal, and Ctrl-C restores it', needsSc
   press('\x03')
   assertMatch(t, await ended(), containing('exit 130'))
   t.ok(frames().every((frame) => frame.split('\n').length <= 20))
+})
+
+t.test('the view fills the terminal after each resize', needsScript, async (t) => {
+  const { frames, resize, press, shows, ended } = await open(t, 80, 24)
+  await shows(/^HEALTHY/)
+  for (const [columns, rows] of [
+    [132, 50],
+    [20, 5],
+    [80, 24],
+  ]) {
+    await resize(`cols ${columns} rows ${rows}`)
+    const lines = () => frames().at(-1).trimEnd().split('\n')
+    await until(`${rows} rows`, () => lines().length === rows - 1 && lines().every(({ length }) => length <= columns))
+  }
+  press('q')
+  assertMatch(t, await ended(), containing('exit 0'))
 })
 
 t.test('without a terminal, the command follows the events', async (t) => {
