@@ -436,6 +436,7 @@ export const realWorldFolders: readonly string[] = [
 /** Node.js modules that a pure file may import as an exception, with the reason. */
 export const pureExceptions: Readonly<Record<string, { readonly modules: readonly string[]; readonly why: string }>> = {
   'lib/common/pem.ts': { modules: ['node:crypto'], why: 'it only parses keys and certificates' },
+  'lib/node/metadata/credential-version.ts': { modules: ['node:crypto'], why: 'it only computes a hash' },
   'lib/common/crc32c.ts': {
     modules: ['node:module'],
     why: 'an optional package can only be tried synchronously through createRequire',

@@ -4,8 +4,9 @@
  */
 import { type Acl, operationCodes, resourceTypeCodes } from '../../common/acls.ts'
 import { ApiError } from '../../common/errors.ts'
-import { bool, codeOf, list, message, text, type ValueOf } from '../../common/message.ts'
+import { bool, codeOf, list, message, optional, text, type ValueOf } from '../../common/message.ts'
 import { StandardAuthorizer } from '../authorizer/authorizer.ts'
+import { credentialVersion } from '../metadata/credential-version.ts'
 import { hasCredentials, type SecurityImage } from '../metadata/security-image.ts'
 
 const permissionType = message({
@@ -27,6 +28,8 @@ export const accessType = message({
   allowsWithoutAcls: [4, bool],
   /** Whether the cluster stores the user's password. The deletion of such a user ends its sessions. */
   isStoredUser: [5, bool],
+  /** Set if the broker had no lease when it checked the password, which may have been replaced by then. */
+  credentialVersion: [6, optional(text)],
 })
 
 export type Access = ValueOf<typeof accessType>
@@ -44,7 +47,9 @@ export function accessChecks(): (security: SecurityImage, access: Access | undef
     const isAllowed = (permission: Permission): boolean =>
       authorizer?.allows(access, permission.operation, permission) === true
     const exists = !access.isStoredUser || hasCredentials(security, access.principal)
-    if (exists && access.permissions.every(isAllowed)) return undefined
+    const version = access.credentialVersion
+    const isCurrent = version === undefined || version === credentialVersion(security, access.principal)
+    if (exists && isCurrent && access.permissions.every(isAllowed)) return undefined
     // An earlier attempt may have taken effect, so the outcome is unknown. The client's retry is authorized again.
     return new ApiError(
       'REQUEST_TIMED_OUT',

@@ -60,7 +60,9 @@ export function accessOf({ security }: MetadataImage, origin: ChangeOrigin | und
   const permissions = authorizer?.isSuperUser(principal) === false ? allowed : []
   const isStoredUser = origin?.isStoredUser ?? hasCredentials(security, principal)
   if (permissions.length === 0 && !isStoredUser) return undefined
-  return { principal, host, permissions, allowsWithoutAcls: authorizer?.allowsWithoutAcls === true, isStoredUser }
+  const allowsWithoutAcls = authorizer?.allowsWithoutAcls === true
+  const credentialVersion = origin?.provisional?.credentialVersion
+  return { principal, host, permissions, allowsWithoutAcls, isStoredUser, credentialVersion }
 }
 
 /** Addresses a client's change to the newest known controller. Returns undefined for any other request. */

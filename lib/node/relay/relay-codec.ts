@@ -13,6 +13,8 @@ const client = message({
   remote: [4, text],
   /** Set if the sender had no lease during authentication. The receiver must have the same credentials for the user. */
   credentialVersion: [5, optional(text)],
+  /** Whether the client has authenticated with a stored password. Release 0.8.0 and earlier ones omit it. */
+  isStoredUser: [6, optional(bool)],
 })
 
 /** A request to the active controller, and the node that has made it. */

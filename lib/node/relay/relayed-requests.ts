@@ -16,7 +16,8 @@ interface RelayedDeps {
   readonly turns: Turns
 }
 
-type Client = Pick<ConnectionContext, 'principal' | 'host' | 'listener' | 'remote'> & ProvisionalSession
+type Client = Pick<ConnectionContext, 'principal' | 'host' | 'listener' | 'remote' | 'isStoredUser'> &
+  ProvisionalSession
 
 /** The handler of the `relay` service. */
 export class RelayedRequests {

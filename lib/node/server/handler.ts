@@ -33,8 +33,6 @@ export interface RequestContext extends ChangeOrigin {
   readonly host: string
   /** If undefined, everything is allowed. */
   readonly authorizer: Authorizer | undefined
-  /** See `ProvisionalSession`. */
-  readonly provisional?: { readonly credentialVersion: string | undefined } | undefined
   /** Undefined if the client has no quotas. */
   readonly usage?: RequestUsage | undefined
   /** The name of the listener, as in `listeners`. Responses advertise the addresses of the same listener. */

@@ -17,7 +17,7 @@ import { LeaseWatch } from '../membership/lease-watch.ts'
 import { OffsetLookups } from '../relay/offset-lookups.ts'
 import { Relay } from '../relay/relay.ts'
 import { StaleRequests } from '../server/network/stale-requests.ts'
-import { credentialVersion } from '../server/security/sasl/credentials.ts'
+import { credentialVersion } from '../metadata/credential-version.ts'
 import { confirmMetadata } from '../membership/metadata-barrier.ts'
 
 /** The time in which waiting requests can fail with an error, which is more specific than a disconnect. */

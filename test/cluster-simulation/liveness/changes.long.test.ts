@@ -91,6 +91,16 @@ t.test('a new connection with a replaced password changes nothing through a brok
   }
 })
 
+t.test("a deleted user's open connection changes nothing through a relay", async (t) => {
+  for (const kind of ['config', 'deletion', 'automatic creation'])
+    for (const isDeleted of [false, true])
+      t.equal(await scenes.changeThroughRelay(seed, { kind, isDeleted }), !isDeleted, `${kind}, deleted: ${isDeleted}`)
+})
+
+t.test('an automatic creation waits for a controller, also for a client that has just authenticated', async (t) => {
+  t.strictSame(await scenes.createWithoutQuorum(seed), { error: 'LEADER_NOT_AVAILABLE', hasWaited: true })
+})
+
 t.test('an automatic creation that fails writes nothing to the metadata log', async (t) => {
   t.equal(await scenes.failToCreateAutomatically(seed), 0)
 })

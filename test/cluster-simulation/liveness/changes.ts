@@ -59,12 +59,15 @@ async function deleteTopic(connection) {
   return errorName((await connection.request(api.deleteTopics, request)).responses[0].errorCode)
 }
 
-async function createAutomatically(connection) {
+async function createAutomatically(connection, options) {
   const request = { topics: [{ name: 'new', topicId: zeroUuid }], allowAutoTopicCreation: true }
-  return errorName((await connection.request(api.metadata, request)).topics[0].errorCode)
+  return errorName((await connection.request(api.metadata, request, options)).topics[0].errorCode)
 }
 
 const changes = { config: change, deletion: deleteTopic, 'automatic creation': createAutomatically }
+
+const isChangedIn = ({ configs, topicsByName: topics }) =>
+  configs.has('topic/topic-0') || !topics.has('topic-0') || topics.has('new')
 
 const acl = {
   resourceType: 'topic',
@@ -158,9 +161,7 @@ export const holdChangeDuringRevocation = (seed, { fault, revoked, healed, confi
       if (healed === 'all links') toController()
       const error = await changing
       await admin.delay(5000)
-      const { image } = controller.running.quorum
-      const { topicsByName: topics } = image
-      return { error, isChanged: image.configs.has('topic/topic-0') || !topics.has('topic-0') || topics.has('new') }
+      return { error, isChanged: isChangedIn(controller.running.quorum.image) }
     }),
   )
 
@@ -331,4 +332,44 @@ export const failToCreateAutomatically = (seed) =>
         await client.delay(1000)
         return endOffset() - before
       }),
+  )
+
+/** Deletes a user whose broker reaches the controller only through a relay. Returns whether its change takes effect. */
+export const changeThroughRelay = (seed, { kind, isDeleted }) =>
+  withCluster(seed, { roles: 3, configs: { ...securityConfigs, 'auto.create.topics.enable': 'true' } }, (scenario) =>
+    withClient(scenario, async (admin) => {
+      const { nodes } = scenario.cluster
+      const at = nodes[0].running.quorum.leader - 1
+      const [controller, rejected] = [nodes[at], nodes[(at + 1) % 3]]
+      admin.anyBroker = () => admin.broker(controller.id)
+      await createAcls(admin, [acl], 30_000)
+      await setPassword(admin, password('old'), 30_000)
+      const connection = await connectAsUser(admin, rejected)
+      scenario.world.network.reject(controller.machine, rejected.machine)
+      scenario.world.network.reject(rejected.machine, controller.machine)
+      if (isDeleted) await revocations.user[0](admin)
+      await admin.delay(10_000)
+      await changes[kind](connection).catch(String)
+      await admin.delay(10_000)
+      return isChangedIn(controller.running.quorum.image)
+    }),
+  )
+
+/**
+ * Authenticates while the quorum is lost, and asks for a missing topic as kafkajs does. Returns the error, and whether
+ * the response took long enough for that client's retries to outlast an outage.
+ */
+export const createWithoutQuorum = (seed) =>
+  withCluster(seed, { roles: 3, configs: { ...securityConfigs, 'auto.create.topics.enable': 'true' } }, (scenario) =>
+    withClient(scenario, async (admin) => {
+      const [survivor, ...others] = scenario.cluster.nodes
+      await createAcls(admin, [acl], 30_000)
+      await setPassword(admin, password('old'), 30_000)
+      for (const node of others) scenario.cluster.kill(node)
+      await admin.delay(5000)
+      const connection = await connectAsUser(admin, survivor)
+      const askedAt = admin.deps.clock.monotonic()
+      const error = await createAutomatically(connection, { maxVersion: 6 })
+      return { error, hasWaited: admin.deps.clock.monotonic() - askedAt >= 4000 }
+    }),
   )

@@ -262,7 +262,14 @@ t.test('every kind of request and response survives a round trip', (t) => {
       const request = { ...requests[kind](), kind } as ControllerRequest
       const history = { epochs: [{ epoch: 3, startOffset: 5, id: 9 }], committedEnd: 6 }
       const permissions = [{ operation: 'alter', type: 'topic', name: `topic-${run}` }]
-      const access = { principal: 'User:bob', host: '::1', permissions, allowsWithoutAcls: true, isStoredUser: true }
+      const access = {
+        principal: 'User:bob',
+        host: '::1',
+        permissions,
+        allowsWithoutAcls: true,
+        isStoredUser: true,
+        credentialVersion: run % 3 === 0 ? 'v' : undefined,
+      }
       const change =
         run % 2 === 0
           ? undefined

@@ -120,7 +120,6 @@ function findMissingTopics({ config, quorum, isCutOff }: Services, request: Requ
     )
       continue
     creator ??= contextForSideEffect(context)
-    if (creator === undefined) break
     const mayCreate =
       authorize(creator, 'create', clusterResource) || authorize(creator, 'create', { type: 'topic', name })
     if (mayCreate) missing.add(name)

@@ -28,11 +28,9 @@ export function authorize(context: RequestContext, operation: AclOperation, reso
 
 /**
  * Returns the context for a change that a request makes as a side effect, which the controller authorizes again. The
- * client asks again, so the change neither ends with that client nor waits long for it. Returns undefined if the
- * client may have authenticated with a revoked password.
+ * client asks again, so the change neither ends with that client nor waits long for it.
  */
-export function contextForSideEffect(context: RequestContext): RequestContext | undefined {
-  if (context.provisional?.credentialVersion !== undefined) return undefined
+export function contextForSideEffect(context: RequestContext): RequestContext {
   return { ...context, permissions: [], isSideEffect: true, call: undefined, isAbandoned: undefined }
 }
 

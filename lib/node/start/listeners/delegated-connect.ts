@@ -8,7 +8,7 @@ import { listenersOf, peerListenerOf } from '../../../config/resolve.ts'
 import { socketPair } from '../../../io/socket-pair.ts'
 import { peerAddressOf } from '../../metadata/peer-address.ts'
 import { type Delegation, delegationAccepted } from '../../../common/delegation.ts'
-import { credentialVersion } from '../../server/security/sasl/credentials.ts'
+import { credentialVersion } from '../../metadata/credential-version.ts'
 import type { NodeContext } from '../context.ts'
 import type { LocalNodeView } from '../local-node.ts'
 

@@ -12,7 +12,8 @@ import { SimulatedClock } from '../../../support/clock.ts'
 async function requestsFor(provisional) {
   const requests = []
   const request = (_, timeoutMs, origin) => {
-    requests.push({ permissions: accessOf(emptyImage, origin)?.permissions, waitMs: waitLimitOf(origin, timeoutMs) })
+    const { permissions, credentialVersion } = accessOf(emptyImage, origin)
+    requests.push({ permissions, credentialVersion, waitMs: waitLimitOf(origin, timeoutMs) })
     return new Promise(() => undefined)
   }
   const services = {
@@ -30,11 +31,9 @@ async function requestsFor(provisional) {
 }
 
 t.test('the controller authorizes the creation again, for which a broker waits only briefly', async (t) => {
-  const expected = [{ permissions: [{ operation: 'create', type: 'topic', name: 'changelog' }], waitMs: 5000 }]
-  for (const session of [undefined, { credentialVersion: undefined }])
-    t.strictSame(await requestsFor(session), expected)
-})
-
-t.test('a session whose password no lease has confirmed creates nothing', async (t) => {
-  t.strictSame(await requestsFor({ credentialVersion: 'old' }), [])
+  const permissions = [{ operation: 'create', type: 'topic', name: 'changelog' }]
+  for (const session of [undefined, { credentialVersion: undefined }, { credentialVersion: 'unconfirmed' }]) {
+    const expected = { permissions, credentialVersion: session?.credentialVersion, waitMs: 5000 }
+    t.strictSame(await requestsFor(session), [expected])
+  }
 })

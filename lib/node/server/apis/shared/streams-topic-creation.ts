@@ -3,7 +3,6 @@ import { ApiError, errorName } from '../../../../common/errors.ts'
 import type { Millis } from '../../../../common/ids.ts'
 import type { InternalTopic } from '../../../coordinator/groups/records.ts'
 import type { RequestContext, Services } from '../../handler.ts'
-import { behindError } from '../../network/stale-requests.ts'
 import { contextForSideEffect } from '../../security/authorization.ts'
 import { createTopicsFor } from '../19-create-topics.ts'
 import { controllerTimeoutMs } from './controller-timeout.ts'
@@ -50,7 +49,6 @@ export class StreamsTopicCreation {
 
   async #create(missing: readonly InternalTopic[], context: RequestContext): Promise<string | undefined> {
     const creator = contextForSideEffect(context)
-    if (creator === undefined) return behindError().message
     const topics = missing.map(({ name, partitions, replicationFactor, topicConfigs }) => ({
       name,
       numPartitions: partitions,

@@ -2,7 +2,7 @@
  * Looks up SCRAM credentials. An unknown user gets a fake credential that looks like a real one and takes as long to
  * check, so that clients cannot tell which users exist.
  */
-import { createHash, createHmac } from 'node:crypto'
+import { createHmac } from 'node:crypto'
 import { credentialKey, type SecurityImage } from '../../../metadata/security-image.ts'
 import type { ScramCredential, ScramMechanism } from '../../../metadata/security-records.ts'
 
@@ -29,15 +29,6 @@ export function credentialsIn(image: () => SecurityImage): FindCredential {
     }
     return { credential: fakeCredential(user, mechanisms[0], credentials.values()), exists: false }
   }
-}
-
-/** Returns a digest of a principal's credentials, which is equal on brokers that accept the same passwords. */
-export function credentialVersion({ credentials }: SecurityImage, principal: string): string {
-  const keyOf = (mechanism: ScramMechanism): string =>
-    credentials.get(credentialKey(principal.slice('User:'.length), mechanism))?.storedKey ?? ''
-  return createHash('sha256')
-    .update(`${keyOf('SCRAM-SHA-256')} ${keyOf('SCRAM-SHA-512')}`)
-    .digest('base64')
 }
 
 /**
