@@ -29,8 +29,6 @@ export interface UserCommand {
   readonly exited: Promise<{ readonly code: number | null; readonly signal: NodeJS.Signals | null }>
   /** Sends a signal to the command and its descendants. */
   signal(name: NodeJS.Signals): void
-  /** Waits for the grace period at most, without a signal. Returns whether all processes have exited. */
-  drain(): Promise<boolean>
   /** Sends SIGTERM, and SIGKILL after the grace period. Returns whether all processes have exited in time. */
   stop(): Promise<boolean>
 }
@@ -52,22 +50,20 @@ export async function startCommand(
   })
   await once(child, 'spawn')
   const signal = (name: NodeJS.Signals): void => (sharesTerminal ? void child.kill(name) : signalTree(child, name))
-  const drain = async (): Promise<boolean> => {
+  const stop = async (): Promise<boolean> => {
     const release = guard(child)
+    signal('SIGTERM')
     // A start script exits on SIGTERM immediately, while the application that it started is still shutting down.
     const isAlive = async (): Promise<boolean> =>
       (child.exitCode ?? child.signalCode) === null || hasLiveProcesses(child)
     const deadline = performance.now() + graceMs
     let isLate = false
     while (!isLate && (await isAlive())) isLate = await delay(25, performance.now() > deadline)
+    signal('SIGKILL')
     release()
     return !isLate
   }
-  const stop = async (): Promise<boolean> => {
-    signal('SIGTERM')
-    return drain().finally(() => signal('SIGKILL'))
-  }
-  return { child, sharesTerminal, exited, signal, drain, stop }
+  return { child, sharesTerminal, exited, signal, stop }
 }
 
 /** Calls `start`, and ends that child and its descendants if this process exits before the child does. */

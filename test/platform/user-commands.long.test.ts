@@ -67,16 +67,10 @@ for (const { name, line, commands = 1 } of paths)
     t.strictSame([isRunning(nodes[0].pid), existsSync(nodes[0].dataDir)], [true, true], "the user's cluster is intact")
   })
 
-t.test('exec ends the background jobs of a command that has exited', async (t) => {
-  const script = `sh -c 'while :; do sleep 1; done' ${cwd} >/dev/null 2>&1 & echo $!`
-  const { code, stdout } = await runChild('sh', ['samsa', 'exec', '--', 'sh', '-c', script], { cwd, env })
-  t.strictSame({ code, isRunning: isRunning(Number(stdout)) }, { code: 0, isRunning: false })
-})
-
-t.test('exec lets a filter write the rest of the output of a command that has exited', async (t) => {
-  const script = 'echo result | { sleep 0.5; cat; } &'
-  const { code, stdout } = await runChild('sh', ['samsa', 'exec', '--', 'sh', '-c', script], { cwd, env })
-  t.strictSame({ code, stdout }, { code: 0, stdout: 'result\n' })
+t.test('exec does not cut off a filter that outlasts its command', async (t) => {
+  const filter = 'echo result | { until [ -e ended ]; do sleep 0.1; done; cat; } &'
+  const script = `sh samsa exec -- sh -c '${filter}'; echo "exit $?"; touch ended`
+  t.equal((await runChild('sh', ['-c', script], { cwd, env })).stdout, 'exit 0\nresult\n')
 })
 
 t.test('a signal to the process group of a stream program reaches its workers', async (t) => {

@@ -10,7 +10,7 @@ import type { FaultEvent } from './core/events.ts'
 import type { FaultLog } from './fault-injector.ts'
 
 /** An active fault, which its description identifies. */
-export type ObservedFault = Pick<FaultEvent, 'kind' | 'nodes' | 'what'>
+export type ObservedFault = Pick<FaultEvent, 'kind' | 'nodes' | 'peers' | 'what'>
 
 /** A program that injects faults in place of a schedule. */
 export interface Scenario {
@@ -27,7 +27,10 @@ export function faultsOfNode(
 ): readonly ObservedFault[] {
   const nodes = [id]
   if (state === 'gone') return [{ kind: 'down', nodes, what: `node ${id} is down` }]
-  const faults = injected.map((fault) => ({ kind: fault.kind, nodes, what: `node ${id}: ${describeFault(fault)}` }))
+  const faults = injected.map((fault) => {
+    const peers = 'peers' in fault && fault.peers !== 'all' && { peers: fault.peers }
+    return { kind: fault.kind, nodes, ...peers, what: `node ${id}: ${describeFault(fault)}` }
+  })
   return state === 'paused' ? [...faults, { kind: 'pause', nodes, what: `node ${id} is paused` }] : faults
 }
 

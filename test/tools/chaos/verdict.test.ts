@@ -2,6 +2,7 @@
 import t from 'tap'
 import { crashesIn } from '../../../lib/tools/chaos/core/crashes.ts'
 import { encodeEvent, parseEvent } from '../../../lib/tools/chaos/core/events.ts'
+import { effectsText } from '../../../lib/tools/chaos/core/verdict.ts'
 import { range } from '../../support/range.ts'
 import { check } from './history.ts'
 
@@ -53,7 +54,7 @@ const killed = fault('kill', 1)
 const noFault = ['inconclusive', 'No fault was observed.']
 const noEffect = [
   'inconclusive',
-  'No fault had an effect on the load. A fault must hit a replica or the controller, and a pause or a cut must outlast the session timeout of 9.0 s.',
+  'No fault had an effect on the load. A fault must hit a replica, the controller or a link between them for at least 0.5 s, and a pause or a cut must outlast the session timeout of 9.0 s.',
 ]
 const passed = (effects: string, faults = '1 of 1 fault') => ['passed', `${faults} had an effect: ${effects}.`]
 const restarted = passed('0 leader changes, 0 elections, 1 replica restart')
@@ -97,6 +98,21 @@ const cases = {
     judge([view(5000, { isr: [1], replicas: [1] }), ...fault('down', 2)]),
     noEffect,
   ],
+  'a killed node that gets a replica later': [
+    judge([...fault('down', 3), view(17_000, { isr: [1, 3], replicas: [1, 3] })]),
+    noEffect,
+  ],
+  'a clock skew of a former controller': [
+    judge([{ ...controller(5000, 2), leader: 1 }, ...fault('skew', 3)]),
+    noEffect,
+  ],
+  'two killed replicas': [
+    judge([{ ...killed[0], nodes: [1, 2, 3] }, killed[1]]),
+    passed('0 leader changes, 0 elections, 2 replica restarts'),
+  ],
+  'slow links of the only node': [judge(fault('slow', 1), { begun: { nodes: [1] } }), noEffect],
+  'a slow link to a node without a role': [judge([{ ...fault('slow', 1)[0], peers: [4] }]), noEffect],
+  'a slow link to the controller': [judge([{ ...fault('slow', 1)[0], peers: [3] }]), endured],
   'a full disk of a node without any role': [judge(fault('disk-full', 4)), noEffect],
   'a clock skew after the last record': [
     judge([
@@ -180,6 +196,14 @@ t.test('a pause that stops the writes for longer than a session counts, although
   const enduredWith = (sessionTimeoutMs: number) =>
     judge([writes[0], ...fault('pause', 1, 6000), writes[1]], { begun: { sessionTimeoutMs } }).effects.endured
   t.strictSame([enduredWith(2000), enduredWith(9000)], [1, 0])
+  const text = effectsText(judge([writes[0], ...fault('pause', 1, 6000), writes[1]]))
+  t.equal(text, 'Writes stopped for 6.0 s, but the cluster did not react to any fault.')
+})
+
+t.test('a gap in which no record was sent is not an outage', async (t) => {
+  const sent = { e: 'sent', t: 16_000, producer: 0, partition: 0, seq: 1, count: 1 }
+  const writes = [{ ...acked, t: 10_010 }, sent, { ...acked, t: 16_010, seq: 1, offset: 1 }]
+  t.equal(judge([...fault('cut', 1, 6000), ...writes], { begun: { sessionTimeoutMs: 2000 } }).effects.endured, 0)
 })
 
 t.test('warns about a changed replication factor, and about a node that has lost its disk', async (t) => {

@@ -10,6 +10,7 @@ export interface FaultReport {
   readonly id: number
   readonly kind: string
   readonly nodes: readonly NodeId[]
+  readonly peers?: readonly NodeId[]
   readonly what: string
   readonly atMs: Millis
   /** The time at which the fault was healed; undefined if it was still active at the end of the history. */
@@ -38,6 +39,7 @@ interface Fault {
   readonly id: number
   readonly kind: string
   readonly nodes: readonly NodeId[]
+  readonly peers?: readonly NodeId[]
   readonly what: string
   readonly atMs: Millis
   readonly beside: number | undefined
@@ -73,6 +75,7 @@ export class Downtime {
           id: event.id,
           kind: event.kind,
           nodes: event.nodes,
+          ...(event.peers && { peers: event.peers }),
           what: event.what,
           atMs: event.t,
           beside: event.beside,

@@ -15,10 +15,12 @@ export interface Effects {
   /** Elections of a controller. The number is null if the history does not record them. */
   readonly elections: number | null
   readonly isrShrinks: number
-  /** Faults that have killed or stopped a node with a replica. */
+  /** The number of times that a node with a replica was killed or stopped. */
   readonly restarts: number
   /** Faults to which the cluster need not react, and which were in force under load. */
   readonly endured: number
+  /** The longest time during a fault in which a partition acknowledged none of the records that were waiting. */
+  readonly stalledMs: Millis
 }
 
 type Reaction = 'leaderChanges' | 'elections' | 'isrShrinks'
@@ -34,6 +36,14 @@ const aftermathMs: Millis = 2000
 /** A shorter fault is not known to have met a record, because send times have this precision. */
 const minLoadMs: Millis = 500
 
+/** A period in which a node was a replica of one of the run's partitions, or the active controller. */
+interface Role {
+  readonly id: NodeId
+  readonly isReplica: boolean
+  readonly from: Millis
+  to: Millis
+}
+
 /** Collects the reactions of the cluster. */
 export class EffectFinder {
   readonly #reactions: { readonly t: Millis; readonly kind: Reaction }[] = []
@@ -43,19 +53,26 @@ export class EffectFinder {
   readonly #views = new Map<string, ViewEvent>()
   /** The replicas that are out of sync, with the broker that has reported them first. */
   readonly #outOfSync = new Map<string, NodeId>()
-  /** The time until which each node has held a replica. */
-  readonly #heldUntil = new Map<string, { readonly id: NodeId; readonly t: Millis }>()
-  readonly #controllers = new Set<NodeId>()
-  readonly #sendTimes = new Set<Millis>()
-  #hasSeenQuorum = false
+  readonly #roles: Role[] = []
+  /** The roles that have not ended, by partition, with -1 for the controller. */
+  readonly #currentRoles = new Map<number, readonly Role[]>()
+  /** The times at which records were sent, and the last acknowledgement, by partition. */
+  readonly #writes = new Map<number, { readonly sendTimes: Set<Millis>; ackedAt: Millis }>()
+  /** The long intervals between two acknowledgements of a partition. */
+  readonly #gaps: { readonly partition: number; readonly from: Millis; readonly to: Millis }[] = []
 
   add(event: ChaosEvent): void {
-    if (event.e === 'sent') this.#sendTimes.add(event.t)
-    else if (event.e === 'view') this.#addView(event)
+    if (event.e === 'sent' || event.e === 'acked') {
+      const { e, t, partition } = event
+      const writes = this.#writes.get(partition) ?? { sendTimes: new Set(), ackedAt: t }
+      this.#writes.set(partition, writes)
+      if (e === 'sent') return void writes.sendTimes.add(t)
+      if (t - writes.ackedAt >= leadMs) this.#gaps.push({ partition, from: writes.ackedAt, to: t })
+      writes.ackedAt = t
+    } else if (event.e === 'view') this.#addView(event)
     else if (event.e === 'controller') {
-      if (this.#hasSeenQuorum) this.#reactions.push({ t: event.t, kind: 'elections' })
-      this.#hasSeenQuorum = true
-      this.#controllers.add(event.leader)
+      if (this.#currentRoles.has(-1)) this.#reactions.push({ t: event.t, kind: 'elections' })
+      this.#assign(-1, [event.leader], event.t)
     }
   }
 
@@ -69,34 +86,56 @@ export class EffectFinder {
       t >= fault.atMs - leadMs && t <= endOf(fault) + aftermathMs
     const reactions = this.#reactions.filter(({ t }) => faults.some((fault) => isDuring(fault, t)))
     const countOf = (kind: Reaction): number => reactions.filter((reaction) => reaction.kind === kind).length
-    const holders = [...this.#heldUntil.values()]
-    const hitsReplica = (fault: FaultReport): boolean =>
-      holders.some(({ id, t }) => fault.nodes.includes(id) && t >= fault.atMs)
-    const restarts = faults.filter((fault) => exits.has(fault.kind) && hitsReplica(fault))
+    const rolesDuring = (fault: FaultReport, ids: readonly NodeId[]): readonly Role[] =>
+      this.#roles.filter(({ id, from, to }) => ids.includes(id) && from <= endOf(fault) && to >= fault.atMs)
+    const restartsOf = (fault: FaultReport): number =>
+      exits.has(fault.kind)
+        ? fault.nodes.filter((id) => rolesDuring(fault, [id]).some(({ isReplica }) => isReplica)).length
+        : 0
     const endured = faults.filter((fault) => {
-      const isInvolved = hitsReplica(fault) || fault.nodes.some((id) => this.#controllers.has(id))
+      const isInvolved = sidesOf(fault, nodes).every((ids) => rolesDuring(fault, ids).length > 0)
       // Without a quorum, the metadata cannot show that the writes have stopped.
-      const isSilentOutage =
-        Math.min(fault.unwritableMs, endOf(fault) - fault.atMs) >= outageMs &&
-        !reactions.some(({ t }) => isDuring(fault, t))
-      const counts = needsNoReaction(fault, faults, nodes) || (isSilentOutage && !restarts.includes(fault))
-      return isInvolved && counts && this.#wasUnderLoad(fault)
+      const isSilentOutage = this.#stalledMs(fault) >= outageMs && !reactions.some(({ t }) => isDuring(fault, t))
+      if (isSilentOutage && restartsOf(fault) === 0) return rolesDuring(fault, fault.nodes).length > 0
+      return isInvolved && needsNoReaction(fault, faults, nodes) && this.#wasUnderLoad(fault)
     })
     const hadEffect = (fault: FaultReport): boolean =>
-      restarts.includes(fault) || endured.includes(fault) || reactions.some(({ t }) => isDuring(fault, t))
+      restartsOf(fault) > 0 || endured.includes(fault) || reactions.some(({ t }) => isDuring(fault, t))
     return {
       faults: faults.filter(hadEffect).map(({ id }) => id),
       leaderChanges: countOf('leaderChanges'),
-      elections: this.#hasSeenQuorum ? countOf('elections') : null,
+      elections: this.#currentRoles.has(-1) ? countOf('elections') : null,
       isrShrinks: countOf('isrShrinks'),
-      restarts: restarts.length,
+      restarts: faults.reduce((sum, fault) => sum + restartsOf(fault), 0),
       endured: endured.length,
+      stalledMs: Math.round(Math.max(0, ...faults.map((fault) => this.#stalledMs(fault)))),
     }
   }
 
   #wasUnderLoad(fault: FaultReport): boolean {
     const isDuring = (t: Millis): boolean => t > fault.atMs - minLoadMs && t < endOf(fault)
-    return endOf(fault) - fault.atMs >= minLoadMs && [...this.#sendTimes].some(isDuring)
+    const sendTimes = [...this.#writes.values()].map((writes) => [...writes.sendTimes])
+    return endOf(fault) - fault.atMs >= minLoadMs && sendTimes.some((times) => times.some(isDuring))
+  }
+
+  /** A gap between acknowledgements counts only from the first record that was sent in it. */
+  #stalledMs(fault: FaultReport): Millis {
+    const stalls = this.#gaps.map(({ partition, from, to }) => {
+      if (to < fault.atMs || from > endOf(fault)) return 0
+      const sentAt = [...(this.#writes.get(partition)?.sendTimes ?? [])].find((t) => t >= from) ?? to
+      return Math.min(to, endOf(fault)) - Math.max(from, sentAt - minLoadMs, fault.atMs)
+    })
+    return stalls.reduce((longest, ms) => Math.max(longest, ms), 0)
+  }
+
+  /** Gives a role to these nodes, and ends it for all others. The first holders have had it from the start. */
+  #assign(partition: number, ids: readonly NodeId[], t: Millis): void {
+    const before = this.#currentRoles.get(partition)
+    for (const role of before ?? []) if (!ids.includes(role.id)) role.to = t
+    const added = ids.filter((id) => before?.some((role) => role.id === id) !== true)
+    const roles = added.map((id) => ({ id, isReplica: partition >= 0, from: before ? t : -Infinity, to: Infinity }))
+    this.#roles.push(...roles)
+    this.#currentRoles.set(partition, [...(before ?? []).filter(({ to }) => to === Infinity), ...roles])
   }
 
   #addView(view: ViewEvent): void {
@@ -109,12 +148,11 @@ export class EffectFinder {
     this.#partitions.set(partition, view)
     if (newest !== undefined && newest.leader >= 0 && leader !== newest.leader && isAssigned(newest.leader))
       this.#reactions.push({ t, kind: 'leaderChanges' })
+    // Histories of earlier releases have no replicas.
+    this.#assign(partition, replicas ?? [...isr, ...(this.#currentRoles.get(partition) ?? []).map(({ id }) => id)], t)
     // Metadata has no epoch for the ISR. All brokers report the same change, so only the first one is followed.
-    for (const id of isr) {
-      this.#heldUntil.set(`${partition} ${id}`, { id, t: Infinity })
+    for (const id of isr)
       if (this.#outOfSync.get(`${partition} ${id}`) === broker) this.#outOfSync.delete(`${partition} ${id}`)
-    }
-    for (const id of newest?.replicas ?? []) if (!isAssigned(id)) this.#heldUntil.set(`${partition} ${id}`, { id, t })
     for (const id of previous?.isr ?? []) {
       if (isr.includes(id) || !isAssigned(id) || this.#outOfSync.has(`${partition} ${id}`)) continue
       this.#outOfSync.set(`${partition} ${id}`, broker)
@@ -125,6 +163,12 @@ export class EffectFinder {
 
 function endOf({ healedMs }: FaultReport): Millis {
   return healedMs ?? Infinity
+}
+
+/** Returns the nodes of a fault, or both ends of its links. The load must use some node of each side. */
+function sidesOf({ kind, nodes, peers }: FaultReport, all: readonly NodeId[]): readonly (readonly NodeId[])[] {
+  if (kind === 'link') return nodes.map((id) => [id])
+  return kind === 'slow' ? [nodes, peers ?? all.filter((id) => !nodes.includes(id))] : [nodes]
 }
 
 /** Returns whether a fault only degrades a node, or leaves no node that could react to it. */

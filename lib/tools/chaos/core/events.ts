@@ -198,6 +198,8 @@ export interface FaultEvent {
   readonly id: number
   readonly kind: string
   readonly nodes: readonly NodeId[]
+  /** The other ends of the affected links, if an observed fault names them. */
+  readonly peers?: readonly NodeId[]
   /** A description for users. */
   readonly what: string
   /** The id of the fault that this mild fault accompanies. */
@@ -312,6 +314,7 @@ export const faultShapes = {
     id: isNumber,
     kind: isText,
     nodes: listOf(isNumber),
+    peers: (value: unknown) => value === undefined || listOf(isNumber)(value),
     what: isText,
     beside: (value: unknown) => value === undefined || isNumber(value),
   },

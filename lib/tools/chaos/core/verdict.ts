@@ -80,7 +80,7 @@ function doubtsOf(evidence: Evidence): readonly string[] {
     return ['The history has no end event: the run was killed, and records lost near its end cannot be detected.']
   const timeout = begun.sessionTimeoutMs === undefined ? '' : ` of ${duration(begun.sessionTimeoutMs)}`
   const advice = faults.some(({ kind }) => kind !== 'client')
-    ? ` A fault must hit a replica or the controller, and a pause or a cut must outlast the session timeout${timeout}.`
+    ? ` A fault must hit a replica, the controller or a link between them for at least 0.5 s, and a pause or a cut must outlast the session timeout${timeout}.`
     : ''
   return [
     ended.ends.length !== begun.partitions && 'The history lacks the end of some partitions.',
@@ -104,7 +104,10 @@ export function effectsText(evidence: Evidence): string {
   const { faults, effects } = evidence
   if (mayLackEffects(evidence)) return 'This history of an earlier release does not show whether a fault had an effect.'
   if (faults.length === 0) return 'No fault was observed.'
-  if (effects.faults.length === 0) return 'No fault had an effect on the load.'
+  if (effects.faults.length === 0)
+    return effects.stalledMs < 1000
+      ? 'No fault had an effect on the load.'
+      : `Writes stopped for ${duration(effects.stalledMs)}, but the cluster did not react to any fault.`
   const { leaderChanges, elections, isrShrinks, restarts, endured } = effects
   const parts = [
     plural(leaderChanges, 'leader change'),

@@ -1,11 +1,9 @@
 /** Runs the command of `samsa exec` as if it were started directly, with the same streams, terminal and signals. */
-import { duration } from '../../../common/quantities.ts'
 import { usageFailure } from '../../common/failure.ts'
 import { findProgram, unpassableArgument } from '../../../platform/process-trees.ts'
-import { graceMs, startCommand, type UserCommand } from '../../../platform/user-command.ts'
+import { startCommand, type UserCommand } from '../../../platform/user-command.ts'
 import { terminalSignals, userSignals } from '../../../platform/signals.ts'
 import { spawnFailure } from '../../common/spawn-failure.ts'
-import { say } from '../shared/output.ts'
 
 /** How a command exited. */
 export interface CommandEnding {
@@ -35,13 +33,8 @@ export async function runCommand(command: readonly string[], env: NodeJS.Process
     running = await startCommand(command, { stdio: 'inherit', env, keepsTerminal: true }).catch((error: Error) => {
       throw spawnFailure(command[0] ?? '', error)
     })
-    const ending = await running.exited
-    // A filter such as `tee` may still be writing the command's output.
-    if (!(await running.drain())) {
-      say(`samsa: ending the background jobs that have outlasted the command by ${duration(graceMs)}.`)
-      await running.stop()
-    }
-    return { ...ending, interrupted }
+    // Background jobs are left alone, because a filter such as `tee` may still be writing the command's output.
+    return { ...(await running.exited), interrupted }
   } finally {
     for (const signal of [...terminalSignals, ...otherSignals]) process.off(signal, forward)
   }
