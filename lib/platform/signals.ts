@@ -1,5 +1,6 @@
 /** The signals that only some systems have. On Windows, every signal that a process sends terminates its target. */
 import { basename } from 'node:path'
+import { isatty } from 'node:tty'
 import { isWindows } from './system.ts'
 
 /** An action that one process performs on another. */
@@ -23,10 +24,25 @@ export const userSignals: readonly NodeJS.Signals[] = isWindows ? [] : ['SIGUSR1
 
 /** Calls `listener` for every termination signal, until the returned function is called. */
 export function onTermination(listener: () => void): () => void {
-  for (const name of terminationSignals) process.on(name, listener)
-  return () => {
-    for (const name of terminationSignals) process.off(name, listener)
+  const hasTerminal = [0, 1, 2].some((fd) => isatty(fd))
+  const notify = (name: NodeJS.Signals): void => {
+    if (name === 'SIGHUP' && hasTerminal) exitByHangUp()
+    listener()
   }
+  for (const name of terminationSignals) process.on(name, notify)
+  return () => {
+    for (const name of terminationSignals) process.off(name, notify)
+  }
+}
+
+/** On a normal exit, Node.js would try to reset the closed terminal and abort. */
+function exitByHangUp(): void {
+  if (!isWindows) process.once('exit', () => exitWithSignal('SIGHUP'))
+}
+
+/** Reports a closed terminal to this process, whose write can fail before the terminal's own signal arrives. */
+export function hangUp(): void {
+  process.kill(process.pid, isWindows ? 'SIGTERM' : 'SIGHUP')
 }
 
 /** Calls `listener` for every termination signal, except for a closed terminal under `nohup`. */
@@ -35,8 +51,7 @@ export function onServiceTermination(listener: (name: NodeJS.Signals) => void): 
   process.on('SIGTERM', listener)
   process.on('SIGHUP', (name) => {
     if (isUnderNohup()) return
-    // On a normal exit, Node.js would try to reset the closed terminal and abort.
-    if (!isWindows) process.once('exit', () => exitWithSignal(name))
+    exitByHangUp()
     listener(name)
   })
 }

@@ -32,6 +32,8 @@ export interface EventPage {
 /** A hung broker delays a follower by the sum of these times. */
 const [pollMs, pollMarginMs]: readonly [Millis, Millis] = [500, 1500]
 const retryMs: Millis = 200
+/** Brokers that know a controller cannot all lack a committed entry for this long. */
+const maxBehindMs: Millis = 5000
 /** After this many rounds in which every broker has closed the connection, none of them supports the API. */
 const maxClosedRounds = 3
 
@@ -42,6 +44,7 @@ export class EventReader {
   #next: Offset
   #clusterId: string | undefined
   #connection: Connection | undefined
+  #behindSince: Millis | undefined
 
   constructor(cluster: Cluster, query: EventQuery) {
     this.#cluster = cluster
@@ -84,7 +87,8 @@ export class EventReader {
         const connection = await connect()
         const page = await this.#request(connection, best === undefined ? maxWaitMs : 0, timeoutMs)
         if (best === undefined || rankOf(page, this.#next) < rankOf(best.page, this.#next)) best = { page, connection }
-        if (best.page.hasController && best.page.events[0]?.kind !== 'gap') break
+        const { hasController, events, endOffset } = best.page
+        if (hasController && events[0]?.kind !== 'gap' && endOffset >= this.#next) break
       } catch (error) {
         if (!shouldRetry(error)) throw error
         // A closed connection is reported only if all brokers close it, because it then means an unknown API.
@@ -93,8 +97,17 @@ export class EventReader {
     }
     this.#connection = best?.connection
     if (best === undefined) throw failure
+    this.#rejectShorterLog(best.page)
     this.#next = best.page.nextOffset
     return best.page
+  }
+
+  /** A cluster that was restored from a copy uses the same offsets for other events, which a follower would skip. */
+  #rejectShorterLog({ hasController, endOffset }: EventPage): void {
+    const now = this.#cluster.deps.clock.monotonic()
+    this.#behindSince = hasController && endOffset < this.#next ? (this.#behindSince ?? now) : undefined
+    if (now - (this.#behindSince ?? now) > maxBehindMs)
+      throw new ReplacedClusterError(shorterLogText(endOffset, this.#next))
   }
 
   async *#candidates(): AsyncGenerator<() => Promise<Connection>> {
@@ -117,7 +130,12 @@ export class EventReader {
   }
 }
 
-/** The addresses now belong to another cluster, whose offsets mean something else. */
+/** Describes a position beyond the end of the log. */
+export function shorterLogText(endOffset: Offset, position: Offset): string {
+  return `The metadata log ends at offset ${endOffset}, before offset ${position}. The cluster may have been restored from a copy.`
+}
+
+/** The addresses now belong to another cluster, or to an older copy, whose offsets mean something else. */
 export class ReplacedClusterError extends Error {}
 
 function isClosed(error: unknown): boolean {
@@ -128,5 +146,5 @@ function isClosed(error: unknown): boolean {
 function rankOf({ events: [first], hasController, nextOffset, endOffset }: EventPage, from: Offset): number {
   if (first?.kind === 'gap') return first.endOffset
   if (nextOffset > from) return hasController ? -Infinity : -endOffset
-  return hasController ? Number.MAX_SAFE_INTEGER : Infinity
+  return hasController ? Number.MAX_SAFE_INTEGER - endOffset : Infinity
 }

@@ -4,6 +4,9 @@ import { isHistoryUnsupported } from '../admin/history.ts'
 import type { Cluster } from '../cluster.ts'
 import { type EventPage, EventReader } from './event-reader.ts'
 
+/** The backoff after no broker has supported the request. Apache Kafka logs an error for each attempt. */
+export const unsupportedMs: Millis = 60_000
+
 const recentMs: Millis = 24 * 3_600_000
 const timeoutMs: Millis = 5000
 
@@ -12,12 +15,16 @@ const timeoutMs: Millis = 5000
  * of Apache Kafka. Throws ResponseError and ReplacedClusterError.
  */
 export async function* recentEvents(cluster: Cluster, from: Offset): AsyncGenerator<EventPage | 'unsupported'> {
-  const reader = new EventReader(cluster, { from, since: cluster.deps.clock.now() - recentMs, wantsRecords: false })
+  const since = cluster.deps.clock.now() - recentMs
+  const reader = new EventReader(cluster, { from, since, wantsRecords: false })
+  const recent = (page: EventPage): EventPage => {
+    return { ...page, events: page.events.filter(({ timestamp }) => timestamp < 0 || timestamp >= since) }
+  }
   try {
-    yield* reader.stored(timeoutMs)
+    for await (const page of reader.stored(timeoutMs)) yield recent(page)
   } catch (error) {
     if (isHistoryUnsupported(error)) return yield 'unsupported'
     // The follower waits for a cluster that is down, and throws any other error again.
   }
-  for await (const page of reader.follow()) if (page !== undefined) yield page
+  for await (const page of reader.follow()) if (page !== undefined) yield recent(page)
 }

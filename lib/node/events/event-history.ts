@@ -11,7 +11,7 @@ import type { Millis, Offset, Timestamp } from '../../common/ids.ts'
 import type { MetadataEvent } from '../../common/metadata-events.ts'
 import { mapSteps } from '../../common/steps.ts'
 import type { Turns } from '../../io/turns.ts'
-import type { MetadataImage } from '../metadata/image.ts'
+import { emptyImage, type MetadataImage } from '../metadata/image.ts'
 import { replayInSteps } from '../metadata/replay.ts'
 import { eventsOf, type LogEntry } from './derive.ts'
 
@@ -168,6 +168,12 @@ export class EventHistory {
     this.#pages = stored.slice(0, stored.length - this.#obsolete.length).map((page, index) => {
       return { ...page, to: Math.min(page.to, stored[index + 1]?.from ?? end, end), lines: undefined, stored: page }
     })
+    if (this.#pages.length > 0) return
+    // Earlier releases saved no events. Entries before the snapshot can be replayed only if none of them is missing.
+    for await (const { offset } of this.#deps.log.history(0)) {
+      if (offset === 0 && end > 0 && this.#image.endOffset === end) this.#image = emptyImage
+      break
+    }
   }
 
   #append({ offset, timestamp }: LogEntry, lines: readonly string[]): void {

@@ -141,3 +141,13 @@ t.test('a corrupt page is a gap, and the other pages are still read', async (t) 
   t.strictSame(await read(), [...log.events(0, corrupt.from), gap(corrupt.from, corrupt.to), ...log.events(corrupt.to)])
   t.equal(problems.length, 1)
 })
+
+t.test('after an upgrade, the history includes the entries before the first snapshot', async (t) => {
+  const { log, pages, fill } = await nodeOf(t)
+  fill(5)
+  const deps = { pages, clock: systemClock, turns: new Turns(systemClock), log }
+  const events = []
+  for await (const part of new EventHistory({ ms: Infinity, bytes: Infinity }, deps, log.images[3]).read(0))
+    events.push(...part.events)
+  t.equal(JSON.stringify(events), JSON.stringify(log.events()))
+})

@@ -2,6 +2,7 @@
 import { eventText } from '../../../client/events/event-text.ts'
 import { type MetadataEvent, partitionChangesOf } from '../../../common/metadata-events.ts'
 import { clockTime, localDay } from '../../../common/quantities.ts'
+import { visible } from '../../common/visible-text.ts'
 import { print, styled } from '../shared/output.ts'
 import { isoTime } from '../shared/time.ts'
 
@@ -18,8 +19,9 @@ export function printEvent(event: MetadataEvent): void {
   const { timestamp, offset } = event
   const time = timestamp < 0 ? '-'.padEnd(23) : `${localDay(timestamp)} ${clockTime(timestamp)}`
   const place = `${time}  ${styled(`@${offset}`.padEnd(7), 'dim')}`
-  const { text, style } = eventText(event)
+  const { text: sentence, style } = eventText(event)
+  const text = visible(sentence)
   if (event.kind !== 'records') return print(`${place} ${style === undefined ? text : styled(text, style)}`)
   for (const { type, ...fields } of event.records)
-    print(`${place} epoch ${event.epoch} ${type} ${JSON.stringify(fields)}`)
+    print(`${place} epoch ${event.epoch} ${type} ${visible(JSON.stringify(fields))}`)
 }

@@ -7,6 +7,7 @@ import {
   type EventQuery,
   EventReader,
   ReplacedClusterError,
+  shorterLogText,
 } from '../../../client/events/event-reader.ts'
 import type { MetadataEvent } from '../../../common/metadata-events.ts'
 import { plural } from '../../../common/quantities.ts'
@@ -81,11 +82,12 @@ async function readCluster(
   output.endStored()
   if (last?.seesCluster === false && !query.wantsRecords)
     say('The events of the cluster itself are omitted, because they need the permission to describe it.')
+  if (last !== undefined && last.endOffset < query.from) say(shorterLogText(last.endOffset, query.from))
   if (flags.follow === true) return Promise.race([follow(reader, output), interruption()])
   if (last?.hasController === false) say(noController)
 }
 
-const noBroker = 'No broker is responding. Retrying.'
+const noBroker = 'No broker is responding to the request for events. Retrying.'
 const noController = 'No available broker knows an active controller, so the latest events may be missing.'
 
 /** Runs until the client is closed. Each interruption of the stream, and its end, is reported once. */
@@ -106,7 +108,9 @@ async function follow(reader: EventReader, output: Output): Promise<void> {
 /** Explains the errors of an `EventReader`. */
 export function eventsFailure(error: unknown): unknown {
   if (error instanceof ReplacedClusterError)
-    return new Failure(exit.conflict, 'another cluster has taken over the addresses.', { advice: error.message })
+    return new Failure(exit.conflict, 'the events cannot be continued from their last offset.', {
+      advice: error.message,
+    })
   const text = 'this cluster does not provide events. Only Samsa releases later than 0.8.0 do.'
   return isHistoryUnsupported(error) ? new Failure(exit.failed, text, { cause: error }) : error
 }

@@ -1,4 +1,5 @@
 /** Handles errors of the standard streams, so that the exit code always describes the command's work. */
+import { hangUp } from '../../../platform/signals.ts'
 import { exit } from '../../common/failure.ts'
 import type { ClosedOutputRule } from './effects.ts'
 
@@ -18,6 +19,8 @@ export function handleOutputErrors(): void {
     if (isClosed && rule === 'succeed') process.exit(exit.ok)
     if ((isClosed && rule === 'finish') || hasFailed) return
     hasFailed = true
+    // A command that cleans up after a signal must also do so after its terminal has been closed.
+    if (code === 'EIO' && process.stdout.isTTY && rule !== 'finish') return hangUp()
     process.stderr.write(`samsa: cannot write the output: ${isClosed ? 'the reader has closed it.' : message}\n`)
     if (rule !== 'finish') process.exit(exit.failed)
     process.once('exit', (exitCode) => (process.exitCode = exitCode || exit.failed))

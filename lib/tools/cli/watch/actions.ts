@@ -1,4 +1,5 @@
 /** The keys of `samsa watch` that change a local cluster. */
+import { stripVTControlCharacters } from 'node:util'
 import type { Repair } from '../../../common/fault-table.ts'
 import { faultText } from '../../../common/fault-text.ts'
 import type { Millis, NodeId } from '../../../common/ids.ts'
@@ -90,7 +91,7 @@ export class Actions {
   }
 
   async #stopLoad(load: Load): Promise<void> {
-    this.#notes.push(`${loadText(load.results())}.`)
+    this.#notes.push(`${stripVTControlCharacters(loadText(load.results()))}.`)
     this.#report('Stopping the load.')
     if (await load.stop()) return this.#report(`Deleted topic ${load.topic}.`)
     const note = `The topic of the load remains. "samsa topic delete ${load.topic}${dirFlag(this.#dir)}" deletes it.`

@@ -2,7 +2,7 @@
 import { describeTraffic } from '../../../client/admin/traffic.ts'
 import type { Cluster, TopicInfo } from '../../../client/cluster.ts'
 import { maxRecentEvents } from '../../../client/events/event-text.ts'
-import { recentEvents } from '../../../client/events/recent-events.ts'
+import { recentEvents, unsupportedMs } from '../../../client/events/recent-events.ts'
 import { HealthCollector, type Observation } from '../../../client/health/collector.ts'
 import { withTimeLimit } from '../../../client/time-limit.ts'
 import type { Millis, NodeId } from '../../../common/ids.ts'
@@ -21,6 +21,8 @@ const stepTimeoutMs: Millis = 1000
 const [minIntervalMs, maxIntervalMs]: readonly [Millis, Millis] = [1000, 5000]
 /** A large cluster is polled less often, because each observation costs more. */
 const msPerPartition: Millis = 1
+/** The topics are read again after this time, in case an event was missed. */
+const maxTopicsAgeMs: Millis = 30_000
 
 /** The latest observations of one cluster. */
 export class LiveCluster {
@@ -33,7 +35,7 @@ export class LiveCluster {
   readonly #cluster: Cluster
   readonly #dir: string | undefined
   readonly #onChange: () => void
-  #topics: readonly TopicInfo[] | undefined
+  #topics: { readonly all: readonly TopicInfo[]; readonly readAt: Millis } | undefined
   /** Counts the reasons to read the topics again. */
   #changes = 0
   #wake = new AbortController()
@@ -48,7 +50,7 @@ export class LiveCluster {
   /** Runs until the signal, and until the client is closed. */
   async run(signal: AbortSignal): Promise<void> {
     signal.addEventListener('abort', () => this.refresh())
-    await Promise.all([this.#followEvents(), this.#poll(signal)])
+    await Promise.all([this.#followEvents(signal), this.#poll(signal)])
   }
 
   /** Observes the cluster again without waiting for the interval. */
@@ -58,14 +60,16 @@ export class LiveCluster {
     this.#wake.abort()
   }
 
-  async #followEvents(): Promise<void> {
-    for await (const page of recentEvents(this.#cluster, 0))
-      if (page === 'unsupported') this.events = undefined
-      else this.#add(page.events)
+  /** A cluster without events may get them in an upgrade. */
+  async #followEvents(signal: AbortSignal): Promise<void> {
+    for (; !signal.aborted; await delay(this.#cluster.deps.clock, unsupportedMs, signal))
+      for await (const page of recentEvents(this.#cluster, 0))
+        if (page === 'unsupported') this.events = undefined
+        else this.#add(page.events)
   }
 
   #add(events: readonly MetadataEvent[]): void {
-    if (events.length === 0) return
+    if (events.length === 0 && this.events !== undefined) return
     this.events = [...(this.events ?? []), ...events].slice(-maxRecentEvents)
     this.#onChange()
     this.refresh()
@@ -96,9 +100,11 @@ export class LiveCluster {
     const changes = this.#changes
     // Metadata from a broker that may be cut off is not kept, and neither is one that an event has overtaken.
     const mayKeep = this.events !== undefined && this.observation?.health.rating === 'healthy'
-    const topics = (mayKeep ? this.#topics : undefined) ?? (await client.metadata(null)).topics
-    if (changes === this.#changes) this.#topics = topics
-    return topics
+    const readAt = client.deps.clock.monotonic()
+    if (mayKeep && this.#topics !== undefined && readAt - this.#topics.readAt < maxTopicsAgeMs) return this.#topics.all
+    const { topics: all } = await client.metadata(null)
+    if (changes === this.#changes) this.#topics = { all, readAt }
+    return all
   }
 
   async #readRates({ nodes }: Observation): Promise<void> {

@@ -5,7 +5,7 @@ import { faultText } from '../../../common/fault-text.ts'
 import type { NodeId } from '../../../common/ids.ts'
 import type { MetadataEvent } from '../../../common/metadata-events.ts'
 import { problemsOf } from '../../../common/partition-problems.ts'
-import { clockTime, count, duration, plural } from '../../../common/quantities.ts'
+import { clockTime, count, duration, localDay, plural } from '../../../common/quantities.ts'
 import { visible } from '../../common/visible-text.ts'
 import { stateCell } from '../shared/health-text.ts'
 import { fittingTable, styled } from '../shared/output.ts'
@@ -52,7 +52,7 @@ function headline({ health, quorum }: Observation): string {
   const { rating, isCurrent } = health
   const state = styled(rating.toUpperCase(), rating === 'healthy' ? 'green' : rating === 'outage' ? 'red' : 'yellow')
   if (quorum === null)
-    return `${state}  ${isCurrent ? 'The quorum is not visible.' : 'No active controller was found.'}`
+    return `${state}  ${rating === 'outage' && !isCurrent ? 'No active controller was found.' : 'The quorum is not visible.'}`
   const { leaderId, leaderEpoch, highWatermark } = quorum
   return `${state}  Controller: node ${leaderId}, epoch ${leaderEpoch}, committed offset ${count(highWatermark)}`
 }
@@ -142,13 +142,19 @@ function eventLines(events: View['events'], columns: number, limit: number): rea
   const lines = events.slice(-limit).flatMap((event) => {
     const { text, style } = sentences.get(event) ?? eventText(event)
     sentences.set(event, { text, style })
-    const time = event.timestamp < 0 ? '' : clockTime(event.timestamp)
+    const time = event.timestamp < 0 ? '' : eventTime(event.timestamp)
     const parts = visible(text).match(new RegExp(`\\S.{0,${Math.max(10, columns - 14)}}(?=\\s|$)|\\S+`, 'g')) ?? []
     return [parts.map((part, index) => `${(index === 0 ? time : '').padEnd(12)} ${style ? styled(part, style) : part}`)]
   })
   let used = 1
   const fitting = lines.slice(lines.findLastIndex(({ length }) => (used += length) > limit) + 1)
   return [styled('EVENTS', 'bold'), ...(fitting.length > 0 ? fitting : lines.slice(-1)).flat()].slice(0, limit)
+}
+
+/** Formats a time of today with milliseconds, and an earlier one with its month and day instead. */
+function eventTime(timestamp: number): string {
+  const [day, time] = [localDay(timestamp), clockTime(timestamp)]
+  return day === localDay(Date.now()) ? time : `${day.slice(5)} ${time.slice(0, 5)}`
 }
 
 /** Formats the results of a load. */

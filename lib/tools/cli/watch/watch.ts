@@ -79,7 +79,8 @@ async function show(cluster: Cluster, dir: string | undefined): Promise<number> 
     ending.abort()
     clearInterval(timer)
     restore()
-    removeListeners()
+    // A closed terminal can send several signals, which must not interrupt the cleanup.
     for (const note of (await actions?.finish()) ?? []) say(note)
+    removeListeners()
   }
 }

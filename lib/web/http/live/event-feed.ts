@@ -1,7 +1,7 @@
 /** Sends the events of the metadata log to the web UI's timeline. */
 import { ReplacedClusterError } from '../../../client/events/event-reader.ts'
 import { maxRecentEvents, type TimelineEntry, timelineEntry } from '../../../client/events/event-text.ts'
-import { recentEvents } from '../../../client/events/recent-events.ts'
+import { recentEvents, unsupportedMs } from '../../../client/events/recent-events.ts'
 import type { Millis, Offset, Timestamp } from '../../../common/ids.ts'
 import { httpClientId, type Kafka } from '../kafka.ts'
 
@@ -12,9 +12,6 @@ export interface EventsEvent {
   readonly state: string | null
   readonly events: readonly TimelineEntry[]
 }
-
-/** The backoff after no broker has supported the request. Apache Kafka logs an error for each attempt. */
-const unsupportedMs: Millis = 60_000
 
 /** The events of one cluster, for any number of streams. */
 export class EventFeed {

@@ -120,6 +120,8 @@ export class Connection {
     const [base = ''] = this.#bases
     const queryString = `${this.#query.replace('topics=', `topics=${this.#topicsState}`)}&events=${encodeURIComponent(this.#eventsState)}`
     void this.#readSession(stream)
+    let hasEvents: boolean | undefined
+    const openedAt = Date.now()
     try {
       await readEvents(`${base}/api/live?${queryString}`, this.headers, stream.signal, {
         onOpen: () => {
@@ -131,7 +133,14 @@ export class Connection {
           this.#lastEventAt = Date.now()
           const event = { kind, data: JSON.parse(data) as unknown } as LiveEvent
           if (event.kind === 'topics') this.#topicsState = event.data.state ?? ''
-          if (event.kind === 'events') this.#eventsState = event.data.state ?? this.#eventsState
+          if (event.kind === 'events') {
+            this.#eventsState = event.data.state ?? this.#eventsState
+            hasEvents = true
+          } else if (hasEvents === undefined && Date.now() - openedAt > eventTimeoutMs) {
+            // Release 0.8.0 and earlier ones ignore the parameter `events`.
+            hasEvents = false
+            this.#onEvent({ kind: 'events', data: { at: 0, state: null, events: [] } }, 0)
+          }
           this.#onEvent(event, data.length)
         },
       })

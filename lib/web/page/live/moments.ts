@@ -47,8 +47,9 @@ export function momentsBetween(before: Picture, after: Picture): readonly Moment
 /** Merges a partition's history into the timeline, replacing any earlier history entries of that partition. */
 export function withHistory(moments: readonly Moment[], history: PartitionHistory): readonly Moment[] {
   const partition = partitionName(history)
-  const entries = history.events.map(({ at, text, style }): Moment => {
-    return { at, text, tone: style === 'red' ? 'bad' : 'plain', partition }
+  const entries = history.events.flatMap(({ at, text, style }): readonly Moment[] => {
+    const isShown = moments.some((moment) => moment.at === at && moment.text === `${partition}: ${text}`)
+    return isShown ? [] : [{ at, text, tone: style === 'red' ? 'bad' : 'plain', partition }]
   })
   return [...moments.filter((moment) => moment.partition !== partition), ...entries].sort((a, b) => a.at - b.at)
 }

@@ -32,6 +32,7 @@ async function open(t, columns: number, rows: number) {
   return {
     frames,
     resize: (size: string) => runChild('stty', ['-F', /^\S+/.exec(child.stdout())[0], ...size.split(' ')]),
+    close: () => child.process.kill('SIGKILL'),
     press: (keys: string) => child.process.stdin.write(keys),
     shows: (...patterns: RegExp[]) =>
       until(
@@ -105,6 +106,16 @@ t.test('the view fills the terminal after each resize', needsScript, async (t) =
   }
   press('q')
   assertMatch(t, await ended(), containing('exit 0'))
+})
+
+t.test('a closed terminal ends the load, and deletes its topic', needsScript, async (t) => {
+  const { press, shows, close } = await open(t, 80, 24)
+  await shows(/^HEALTHY/)
+  press('l')
+  const [topic] = /samsa-watch-\d+/.exec(await shows(/Load: [1-9]/, /Writing to topic/))
+  assertMatch(t, await output('topic list'), containing(topic))
+  close()
+  await until('the topic is deleted', async () => !(await output('topic list')).includes(topic), 120_000)
 })
 
 t.test('without a terminal, the command follows the events', async (t) => {
