@@ -27,11 +27,18 @@ export function faultsOfNode(
 ): readonly ObservedFault[] {
   const nodes = [id]
   if (state === 'gone') return [{ kind: 'down', nodes, what: `node ${id} is down` }]
-  const faults = injected.map((fault) => {
+  const faults = injected.filter(hasEffect).map((fault) => {
     const peers = 'peers' in fault && fault.peers !== 'all' && { peers: fault.peers }
     return { kind: fault.kind, nodes, ...peers, what: `node ${id}: ${describeFault(fault)}` }
   })
   return state === 'paused' ? [...faults, { kind: 'pause', nodes, what: `node ${id} is paused` }] : faults
+}
+
+/** A skew or a delay of 0 is how a script ends such a fault. */
+function hasEffect(fault: Fault): boolean {
+  if (fault.kind === 'skew') return fault.skewMs !== 0
+  if (fault.kind === 'slow') return fault.delayMs > 0 || fault.lossRate > 0
+  return (fault.kind !== 'diskSlow' && fault.kind !== 'cpuSlow') || fault.delayMs > 0
 }
 
 const pollMs: Millis = 200

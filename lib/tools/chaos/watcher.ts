@@ -132,9 +132,11 @@ export class Watcher {
       connectTimeoutMs: 1000,
       requestTimeoutMs: answerTimeoutMs,
     }
+    // Node.js warns about more than ten listeners on one signal.
+    const stopped = AbortSignal.any([this.#stopped.signal])
     while (!this.#stopped.signal.aborted) {
       try {
-        const connection = await Connection.open(broker, this.#deps, options, this.#stopped.signal)
+        const connection = await Connection.open(broker, this.#deps, options, stopped)
         while (!this.#stopped.signal.aborted) {
           await poll(connection)
           await delay(this.#deps.clock, intervalMs)

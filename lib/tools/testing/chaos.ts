@@ -9,20 +9,51 @@ import { injectAll, repairNodes, runFault } from '../chaos/fault-commands.ts'
 import { type FaultOptions, parseFaultOptions, parseTimeLimit } from '../chaos/fault-values.ts'
 import { selectNodes } from '../chaos/selectors.ts'
 import { usageFailure } from '../common/failure.ts'
+import type { FaultNodes } from '../chaos/fault-nodes.ts'
 import { faultNodes } from './fault-nodes.ts'
 import type { TestNodes } from './nodes.ts'
 import { warnOfUnknownOptions } from './unknown-options.ts'
 
 const faults = faultsIn('command', 'testCluster')
 
-/** Injects a fault into the target nodes, or undoes one. Throws Failure if an argument is invalid. */
+type ActionOptions = FaultOptions & { readonly for?: string }
+
+/** Resolves when the latest call on a cluster has begun to act on its nodes. */
+const lastCalls = new WeakMap<TestNodes, Promise<void>>()
+
+/**
+ * Injects a fault into the target nodes, or undoes one. Overlapping calls select their nodes in order, so that each one
+ * sees the faults of the others. Throws Failure if an argument is invalid.
+ */
 export async function act(
   testNodes: TestNodes,
   action: string,
   target: string | NodeId,
-  options: FaultOptions & { readonly for?: string },
+  options: ActionOptions,
 ): Promise<void> {
+  const earlier = lastCalls.get(testNodes)
+  let begin = (): void => undefined
+  lastCalls.set(testNodes, new Promise((resolve) => (begin = resolve)))
+  await earlier
   const nodes = faultNodes(testNodes, warn)
+  const begun = <T>(work: T): T => {
+    begin()
+    return work
+  }
+  const inTurn: FaultNodes = {
+    ...nodes,
+    act: (...args) => begun(nodes.act(...args)),
+    inject: (injection) => begun(nodes.inject(injection)),
+  }
+  await actOn(inTurn, [action, target], options, testNodes.ended).finally(begin)
+}
+
+async function actOn(
+  nodes: FaultNodes,
+  [action, target]: readonly [string, string | NodeId],
+  options: ActionOptions,
+  signal: AbortSignal,
+): Promise<void> {
   const repair = repairs.find((name) => name === action)
   if (repair !== undefined) {
     warnOfUnknownOptions(`chaos('${repair}')`, options, [])
@@ -35,7 +66,7 @@ export async function act(
     kind,
     words: words.map((word) => word.trim()),
     parameters: parseFaultOptions(kind, options, 'object'),
-    hold: options.for === undefined ? undefined : { ms: parseTimeLimit('"for"', options.for), signal: testNodes.ended },
+    hold: options.for === undefined ? undefined : { ms: parseTimeLimit('"for"', options.for), signal },
   })
 }
 

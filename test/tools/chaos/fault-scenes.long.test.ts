@@ -194,3 +194,13 @@ t.test('a test cluster accepts a role that cannot move, and a random node that i
     'no node is running, so "random" cannot choose one. Node 1, which is paused, is used.',
   ])
 })
+
+t.test('overlapping calls of a test cluster select different random nodes', async (t) => {
+  const cluster = await createCluster({ nodes: 3, kafkaTiming: true })
+  t.teardown(() => cluster.stop())
+  for (let round = 0; round < 4; round++) {
+    const killAll = () => Promise.all([0, 1, 2, 3].map(() => cluster.chaos('kill', 'random')))
+    t.strictSame(await warningsOf(killAll), ['no node is running, so "random" cannot choose one. Nothing was changed.'])
+    await cluster.chaos('start', 'all')
+  }
+})

@@ -3,6 +3,7 @@ import t from 'tap'
 import { crashesIn } from '../../../lib/tools/chaos/core/crashes.ts'
 import { encodeEvent, parseEvent } from '../../../lib/tools/chaos/core/events.ts'
 import { effectsText } from '../../../lib/tools/chaos/core/verdict.ts'
+import { faultsOfNode } from '../../../lib/tools/chaos/scenario.ts'
 import { range } from '../../support/range.ts'
 import { check } from './history.ts'
 
@@ -54,7 +55,7 @@ const killed = fault('kill', 1)
 const noFault = ['inconclusive', 'No fault was observed.']
 const noEffect = [
   'inconclusive',
-  'No fault had an effect on the load. A fault must hit a replica, the controller or a link between them for at least 0.5 s, and a pause or a cut must outlast the session timeout of 9.0 s.',
+  'No fault had an effect on the load. A fault must hit a replica, the controller or a link between them for at least 0.5 s while records are sent, and a pause or a cut must outlast the session timeout of 9.0 s.',
 ]
 const passed = (effects: string, faults = '1 of 1 fault') => ['passed', `${faults} had an effect: ${effects}.`]
 const restarted = passed('0 leader changes, 0 elections, 1 replica restart')
@@ -128,6 +129,10 @@ const cases = {
   'a clock skew': [judge(fault('skew', 1)), endured],
   'a clock skew that ends immediately': [judge(fault('skew', 1, 100)), noEffect],
   'a slow link': [judge(fault('link', 1, 3000, 'link nodes 1, 2 (+400 ms)')), endured],
+  'a slow link of a schedule to a node without a role': [
+    judge([{ ...fault('link', 1, 3000, 'link nodes 1, 4 (+400 ms)')[0], nodes: [1, 4] }]),
+    noEffect,
+  ],
   'a cut link': [judge(fault('link', 1, 3000, 'link nodes 1, 2 (cut one way)')), noEffect],
   'a pause of the only node': [judge(fault('pause', 1), { begun: { nodes: [1] } }), endured],
   'a pause of one node of three': [judge(fault('pause', 1)), noEffect],
@@ -211,6 +216,13 @@ t.test('warns about a changed replication factor, and about a node that has lost
   t.strictSame(warnings, [
     'The replication factor changed from 2 to 1 during the run.',
     'Node 2 exited after a disk fault: Error: bug',
+  ])
+})
+
+t.test('an observed fault names its peers, and a skew of 0 is no fault', async (t) => {
+  const slow = { kind: 'slow', peers: [3], direction: 'both', delayMs: 50, lossRate: 0 }
+  t.strictSame(faultsOfNode(1, 'running', [slow, { kind: 'skew', skewMs: 0 }]), [
+    { kind: 'slow', nodes: [1], peers: [3], what: 'node 1: slow links with node 3 (+50 ms)' },
   ])
 })
 

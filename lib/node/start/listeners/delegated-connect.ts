@@ -8,12 +8,14 @@ import { listenersOf, peerListenerOf } from '../../../config/resolve.ts'
 import { socketPair } from '../../../io/socket-pair.ts'
 import { peerAddressOf } from '../../metadata/peer-address.ts'
 import { type Delegation, delegationAccepted } from '../../../common/delegation.ts'
-import { credentialVersion } from '../../metadata/credential-version.ts'
 import type { NodeContext } from '../context.ts'
 import type { LocalNodeView } from '../local-node.ts'
 
-/** An authenticated HTTP client. `isStored` specifies whether the cluster stores its password. */
-export type Caller = Omit<Delegation, 'clusterId' | 'listener' | 'credentialVersion'> & { readonly isStored: boolean }
+/** An authenticated HTTP client. */
+export type Caller = Omit<Delegation, 'clusterId' | 'listener' | 'credentialVersion'> & {
+  /** Set if the cluster stores the client's password. Returns the newest version that this password has matched. */
+  readonly provenVersion: (() => string) | undefined
+}
 
 /** The parts of a node through which it reaches brokers. */
 export type DelegationDeps = Pick<NodeContext, 'config' | 'view' | 'peers' | 'listeners'>
@@ -75,7 +77,7 @@ function open(deps: DelegationDeps, caller: Caller, listener: string, address: A
   const image = view.parts.quorum?.image
   const nodeId = brokerAt(deps, listener, address)
   if (replica === undefined || image === undefined || nodeId === undefined) return undefined
-  const version = caller.isStored ? credentialVersion(image.security, caller.principal) : undefined
+  const version = caller.provenVersion?.()
   const delegation = { ...caller, clusterId: replica.clusterId, listener, credentialVersion: version }
   if (nodeId === view.nodeId && listeners !== undefined) {
     const [own, served] = socketPair()

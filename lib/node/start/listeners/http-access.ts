@@ -53,7 +53,7 @@ export class HttpAccess {
     const { saslOf, certificatesOf, hasOwnRules } = this.#rules
     const isShared = (this.#authorizer ?? saslOf ?? certificatesOf) === undefined
     this.logIn = isShared ? undefined : (credentials) => this.#authenticate(credentials)
-    const proof = { mechanism: undefined, hasCertificate: false, hasOwnRules, isStored: false }
+    const proof = { mechanism: undefined, hasCertificate: false, hasOwnRules, provenVersion: undefined }
     const delegated = this.#connectAs({ principal: anonymous, host: ownHost, ...proof })
     const plain = within(sockets, connectTcp)
     this.connect = (address, events) =>
@@ -73,7 +73,8 @@ export class HttpAccess {
     const checked = this.#security
     const hasSecret = saslOf !== undefined && secret !== undefined
     const isStarting = this.#deps.view.parts.quorum === undefined
-    const verified = hasSecret ? await this.#verifierOf(saslOf)(secret, remote) : undefined
+    const verify = async () => (hasSecret ? this.#verifierOf(saslOf)(secret, remote) : undefined)
+    const verified = await verify()
     if (hasSecret && verified === undefined && isStarting)
       throw new ClientError('connect', 'The node is starting, and does not know its users yet.')
     if (saslOf !== undefined && verified === undefined && (hasSecret || !allowsAnonymous)) return undefined
@@ -83,11 +84,32 @@ export class HttpAccess {
       ? `User:${verified.user}`
       : ((saslOf === undefined ? certificate : undefined) ?? anonymous)
     const proof = { mechanism: verified?.sasl.mechanism, hasCertificate, hasOwnRules }
-    const caller = { principal, host: canonicalHost(remote), ...proof, isStored: verified?.isStored === true }
+    const provenVersion = verified?.isStored === true ? this.#versionProver(principal, checked, verify) : undefined
+    const caller = { principal, host: canonicalHost(remote), ...proof, provenVersion }
     const user = this.#userOf(caller, verified, checked)
     if (certificatesOf === undefined || hasCertificate || (allowsAnonymous && verified === undefined)) return user
     const advice = this.#name === 'HTTPS' ? '' : ' Set samsa.http.listener=https://… to accept certificates.'
     return { ...user, missing: `A client certificate is required, as on the listener ${certificatesOf}.${advice}` }
+  }
+
+  /**
+   * A request may open connections long after its authentication, which this node may have made with old metadata.
+   * After a change of the credentials, brokers reject those connections unless the password still matches.
+   */
+  #versionProver(principal: string, checked: SecurityImage, verify: () => Promise<Verified | undefined>): () => string {
+    let proven = credentialVersion(checked, principal)
+    let tried = proven
+    return () => {
+      const current = credentialVersion(this.#security, principal)
+      if (current !== tried) {
+        tried = current
+        verify().then(
+          (verified) => verified?.isStored === true && (proven = current),
+          () => (tried = proven),
+        )
+      }
+      return proven
+    }
   }
 
   #verifierOf(listener: string): VerifySecret {
@@ -99,7 +121,8 @@ export class HttpAccess {
 
   #userOf(caller: Caller, verified: Verified | undefined, checked: SecurityImage): AuthenticatedUser {
     const { view, clock, random } = this.#deps
-    const { principal, host, isStored, mechanism = '' } = caller
+    const { principal, host, mechanism = '' } = caller
+    const isStored = caller.provenVersion !== undefined
     const versionIn = (image: SecurityImage): string => (isStored ? credentialVersion(image, principal) : '')
     const version = versionIn(checked)
     const trustedUntil = clock.monotonic() + Math.min(trustMs, (verified?.expiresAt ?? Infinity) - clock.now())

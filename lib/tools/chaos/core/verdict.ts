@@ -80,7 +80,7 @@ function doubtsOf(evidence: Evidence): readonly string[] {
     return ['The history has no end event: the run was killed, and records lost near its end cannot be detected.']
   const timeout = begun.sessionTimeoutMs === undefined ? '' : ` of ${duration(begun.sessionTimeoutMs)}`
   const advice = faults.some(({ kind }) => kind !== 'client')
-    ? ` A fault must hit a replica, the controller or a link between them for at least 0.5 s, and a pause or a cut must outlast the session timeout${timeout}.`
+    ? ` A fault must hit a replica, the controller or a link between them for at least 0.5 s while records are sent, and a pause or a cut must outlast the session timeout${timeout}.`
     : ''
   return [
     ended.ends.length !== begun.partitions && 'The history lacks the end of some partitions.',
