@@ -22,6 +22,15 @@ export interface PartitionRoles {
   readonly removingReplicas: readonly NodeId[]
 }
 
+/** Returns the roles that a Metadata response shows, for a change that was observed without its event. */
+export function observedRoles({
+  leader,
+  isr,
+  replicas = [],
+}: Pick<PartitionRoles, 'leader' | 'isr'> & Partial<Pick<PartitionRoles, 'replicas'>>): PartitionRoles {
+  return { leader, replicas, isr, elr: [], lastKnownElr: [], addingReplicas: [], removingReplicas: [] }
+}
+
 /** Partitions of one topic, each with its epochs after the change. */
 export interface ChangedTopic {
   readonly topic: string

@@ -205,6 +205,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/web/http', // types of the API responses
     'lib/client',
     'lib/common/acls.ts',
+    'lib/common/chaos-charts.ts',
     'lib/common/config-value.ts',
     'lib/common/fault-table.ts',
     'lib/common/fault-text.ts',

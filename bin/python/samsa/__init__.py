@@ -48,6 +48,7 @@ class Cluster:
         config: Configs | None = None,
         secure: bool = False,
         kafka_timing: bool = False,
+        racks: str | None = None,
         timeout: float = 60,
         advertise: str | None = None,
         host: str | None = None,
@@ -55,9 +56,11 @@ class Cluster:
         """``config`` has broker configs. ``timeout`` is the number of seconds that the nodes may take to start.
 
         ``advertise`` is the name by which containers reach this machine. ``host`` is another address to listen on.
+        ``racks`` spreads the nodes over racks, such as ``"a,b,c"``.
         """
         self._flags = ["--nodes", str(nodes), "--timeout", str(timeout), *_repeated("--set", config)]
-        self._flags += [f"--{name}={value}" for name, value in (("advertise", advertise), ("host", host)) if value]
+        options = {"advertise": advertise, "host": host, "racks": racks}
+        self._flags += [f"--{name}={value}" for name, value in options.items() if value]
         if secure:
             self._flags.append("--secure")
         if kafka_timing:

@@ -18,6 +18,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addini("samsa_config", "broker configs of the samsa fixture, one KEY=VALUE per line", type="linelist")
     parser.addini("samsa_secure", "whether the samsa fixture requires TLS and a password", type="bool", default=False)
     parser.addini("samsa_kafka_timing", "whether failovers take as long as in Kafka", type="bool", default=False)
+    parser.addini("samsa_racks", "racks over which the nodes of the samsa fixture are spread, such as a,b,c")
     parser.addini("samsa_advertise", "name by which containers reach the samsa fixture, such as host.docker.internal")
     parser.addini("samsa_host", "address on which the samsa fixture listens in addition to loopback")
 
@@ -66,5 +67,6 @@ def _configured_cluster(pytestconfig: pytest.Config) -> Cluster:
         if not separator:
             raise pytest.UsageError(f'Each line of samsa_config must be KEY=VALUE, not "{line}".')
         config[key.strip()] = value.strip()
-    options = {name: pytestconfig.getini(f"samsa_{name}") for name in ("secure", "kafka_timing", "advertise", "host")}
+    names = ("secure", "kafka_timing", "racks", "advertise", "host")
+    options = {name: pytestconfig.getini(f"samsa_{name}") for name in names}
     return Cluster(int(nodes), config=config, **options)

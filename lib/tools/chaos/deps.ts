@@ -89,6 +89,8 @@ export interface ChaosDeps {
   processes(): Promise<ReadonlyMap<NodeId, ProcessState>>
   /** Returns a function that lists the fatal errors and aborts of nodes since this call. */
   readonly watchCrashes?: () => Promise<() => Promise<readonly Crash[]>>
+  /** Called once the run's topics exist. It throws if the client lacks a permission. */
+  readonly checkAccess?: () => Promise<void>
   /** Required for the faults `wipe` and `rollback`. */
   readonly disks?: DiskActions
   /** Required for application faults. */

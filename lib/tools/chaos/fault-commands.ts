@@ -13,7 +13,7 @@ import { delay } from '../../io/delay.ts'
 import type { ChaosActions } from './deps.ts'
 import type { FaultNodes, Outcome } from './fault-nodes.ts'
 import { linkEnds, parseSides } from './fault-values.ts'
-import { isRole, type Purpose, selectNodes } from './selectors.ts'
+import { isRole, nodesInRack, type Purpose, selectNodes } from './selectors.ts'
 
 /** A fault, and the words that select its nodes, the ends of its link, or its sides. */
 export interface FaultRequest {
@@ -48,17 +48,27 @@ async function injectFault<Result extends Outcome>(
 ): Promise<readonly NodeId[]> {
   const row = faultTable[kind]
   if (row.scope === 'sides') {
-    const groups = parseSides(words.join())
+    const groups = parseSides(
+      words.join().replaceAll(/rack:([^,/\s]*)/g, (_, rack: string) => nodesInRack(nodes, rack).join()),
+    )
     for (const id of groups.flat()) nodes.requireNode(id)
     await injectAll(nodes, [{ scope: 'sides', groups }], report)
     return groups.flat()
   }
   const purpose = row.scope === 'process' || row.scope === 'link' ? 'fault' : 'brokerFault'
-  const selected = (await Promise.all(words.map((word) => selectAndRemember(nodes, word, purpose, row.repair)))).flat()
+  const selections = await Promise.all(words.map((word) => selectAndRemember(nodes, word, purpose, row.repair)))
+  const selected = selections.flat()
   if (row.scope === 'link') {
-    const [from, to] = linkEnds(words, selected)
-    await injectAll(nodes, [injectionOf(kind, parameters, from, to)], report)
-    return [from]
+    const [near = [], far = []] = selections
+    const hasRack = words.length === 2 && words.some((word) => word.startsWith('rack:'))
+    const pairs = hasRack ? near.flatMap((from) => far.map((to) => [from, to])) : [selected]
+    const links = pairs.map((pair) => linkEnds(words, pair))
+    await injectAll(
+      nodes,
+      links.map(([from, to]) => injectionOf(kind, parameters, from, to)),
+      report,
+    )
+    return [...new Set(links.map(([from]) => from))]
   }
   const ids = nodes.members.map(({ id }) => id).filter((id) => selected.includes(id))
   if (row.scope === 'process') {

@@ -13,7 +13,12 @@ export interface Outcome {
 
 /** The nodes of a cluster. All methods throw Failure. */
 export interface FaultNodes<Result extends Outcome = Outcome> {
-  readonly members: readonly { readonly id: NodeId; readonly isBroker: boolean; readonly isVoter: boolean }[]
+  readonly members: readonly {
+    readonly id: NodeId
+    readonly isBroker: boolean
+    readonly isVoter: boolean
+    readonly rack?: string | undefined
+  }[]
   /** How long a fault waits for a role to move away from a node that is down. */
   readonly timeoutMs: Millis
   /** Throws unless the node is a member. */

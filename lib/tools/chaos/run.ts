@@ -8,6 +8,7 @@ import { createTopics } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import type { FaultKind } from '../../common/fault-table.ts'
 import type { Millis, NodeId } from '../../common/ids.ts'
+import { nodeNames } from '../../common/enumeration.ts'
 import { delay } from '../../io/delay.ts'
 import { chainTopics } from './chain.ts'
 import { chaosClient } from './clients.ts'
@@ -17,6 +18,7 @@ import { faultScript } from './core/fault-script.ts'
 import { HistoryChecker, type RecordCounts, type Verdict } from './core/history-checker.ts'
 import { drawSchedule, type PlannedFault } from './core/schedule.ts'
 import type { ChaosDeps } from './deps.ts'
+import { groupsOf as consumerGroupsOf } from './engine/group-job.ts'
 import { FaultInjector, type FaultLog } from './fault-injector.ts'
 import { readAll, settleHighWatermarks } from './final-read.ts'
 import type { Job, JobContext } from './job.ts'
@@ -24,12 +26,16 @@ import { mixedTopics } from './mixed/workload.ts'
 import { defaultObservationRates, mixedObservationRates, type ObservationRates } from './observation-rates.ts'
 import { defaultPace, type RunPace } from './pace.ts'
 import { Recorder } from './recorder.ts'
-import { playScenario, type Scenario } from './scenario.ts'
+import { remoteFaults } from './remote-faults.ts'
+import { type FaultRecording, playScenario, recordFaults, type Scenario } from './scenario.ts'
 import { startJobs } from './start-jobs.ts'
 import { type PartitionView, type WatchedBroker, Watcher } from './watcher.ts'
 
 /** The facts about the cluster's settings that the verdict reports. */
-export type ClusterSettings = Pick<BegunEvent, 'isUnclean' | 'warnings' | 'sessionTimeoutMs'>
+export type ClusterSettings = Pick<
+  BegunEvent,
+  'isUnclean' | 'warnings' | 'sessionTimeoutMs' | 'cluster' | 'racks' | 'isRemote'
+>
 
 /** Workload, faults and cluster of a run. */
 export interface RunOptions {
@@ -99,12 +105,19 @@ export function topicsOf({ topic, workload }: Pick<RunOptions, 'topic' | 'worklo
   return workload === 'transactions' ? [topic, ...chainTopics(topic)] : [topic]
 }
 
+/** Returns the groups of the workloads `records`, `transactions` and `groups`. */
+export function groupsOf({ topic, workload }: Pick<RunOptions, 'topic' | 'workload'>): readonly string[] {
+  return workload === 'transactions' ? chainTopics(topic) : workload === 'groups' ? consumerGroupsOf(topic) : []
+}
+
 /** Phases of a run, in order. */
 export type Phase = 'starting' | 'running' | 'recovering' | 'reading'
 
 /** Progress of a run, for display. */
 export interface RunView {
   readonly phase: Phase
+  /** The reason why the phase continues, if the run is waiting for the scenario or the cluster. */
+  readonly obstacle: string | undefined
   readonly elapsedMs: Millis
   readonly faults: readonly string[]
   readonly faultsBegun: number
@@ -146,6 +159,8 @@ export class ChaosRun {
   readonly #clients: Cluster[] = []
   readonly #jobs: Job[] = []
   #phase: Phase = 'starting'
+  #waitingFor: string | undefined
+  #recording: FaultRecording | undefined
 
   /** `signal` ends the run early; the cluster is healed and the history checked as usual. */
   constructor(options: RunOptions, deps: ChaosDeps, signal: AbortSignal) {
@@ -183,6 +198,7 @@ export class ChaosRun {
     const { checker } = this.#recorder
     return {
       phase: this.#phase,
+      obstacle: this.#waitingFor,
       elapsedMs: this.#recorder.now(),
       faults: this.#injector.inForce.map(({ what }) => what),
       faultsBegun: this.#injector.begun,
@@ -212,6 +228,7 @@ export class ChaosRun {
     try {
       const listCrashes = await this.#deps.watchCrashes?.()
       await this.#createTopic()
+      await this.#deps.checkAccess?.()
       const watching = this.#watcher.run()
       const endOf = (partition: number) => this.#watcher.endOf(partition)
       const load = { ...this.#options, observation: observationOf(this.#options), endOf }
@@ -223,6 +240,9 @@ export class ChaosRun {
       const scenarioFailure = await this.#injectFaults()
       this.#phase = 'recovering'
       const isSettled = await this.#recover(context)
+      await this.#recording?.end()
+      const remaining = this.#options.comparison?.isRemote === true ? this.#waitingFor : undefined
+      this.#waitingFor = undefined
       this.#phase = 'reading'
       const ends = await readAll(context)
       const lastEnds = ends.map((end) => end?.[1])
@@ -241,6 +261,7 @@ export class ChaosRun {
         t: this.#recorder.now(),
         reason: this.#signal.aborted ? 'interrupted' : 'complete',
         recovered: isSettled && isFinished,
+        obstacle: remaining,
         isSettled,
         missedFaults: this.#injector.missed,
         crashes,
@@ -252,6 +273,7 @@ export class ChaosRun {
       await this.#succeed([this.#injector.restore()])
       throw error
     } finally {
+      await this.#recording?.end()
       this.#watcher.stop()
       await Promise.all(this.#jobs.map(async (job) => job.stop()))
       for (const client of this.#clients) client.close()
@@ -274,12 +296,25 @@ export class ChaosRun {
   /** Resolves with the failure of the scenario, if there is one. */
   async #injectFaults(): Promise<string | undefined> {
     const { scenario, durationMs, hasExternalFaults = false } = this.#options
-    if (scenario !== undefined) {
-      this.#injector.expectExits()
-      return playScenario(scenario, this.#faultLog, this.#deps.client.clock, this.#signal)
-    }
+    if (scenario !== undefined) return this.#play(scenario)
     await this.#injector.runAll(scheduleOf(this.#options), (hasExternalFaults ? 0 : this.#recorder.now()) + durationMs)
     return undefined
+  }
+
+  async #play(scenario: Scenario): Promise<string | undefined> {
+    const { clock } = this.#deps.client
+    const recording = recordFaults(scenario.observe ?? remoteFaults(this.#watcher), this.#faultLog, clock)
+    this.#recording = recording
+    this.#injector.expectExits()
+    this.#waitingFor = `${scenario.name ?? 'the scenario'} has not exited`
+    const { leader = -1, replicas = [] } = this.#watcher.partitions()[0] ?? {}
+    const failure = await playScenario(scenario, [...new Set([leader, ...replicas])], clock, this.#signal)
+    if (scenario.observe === undefined) {
+      // A remote fault can begin after the script's end, and the cluster notices it up to a session timeout later.
+      this.#waitingFor = 'the cluster may still react to the last fault'
+      await delay(clock, (this.#options.comparison?.sessionTimeoutMs ?? 0) + this.#pace.viewMaxAgeMs, this.#signal)
+    } else await recording.end()
+    return failure
   }
 
   async #createTopic(): Promise<void> {
@@ -323,6 +358,8 @@ export class ChaosRun {
   /** Heals the cluster, and ends the load. Returns whether the cluster has recovered and committed its records. */
   async #recover(context: JobContext): Promise<boolean> {
     await this.#succeed([this.#injector.restore()])
+    // The last faults of a scenario have been in force until now.
+    if (this.#options.scenario?.observe !== undefined) this.#recording?.healAll()
     const obstacle = await this.#untilHealthy(this.#recorder.now())
     if (obstacle !== undefined) this.#recorder.trouble('recovery', `${obstacle} after ${context.recoveryMs} ms`)
     const isDrained = await this.#succeed(this.#jobs.map(async (job) => job.drain?.()))
@@ -331,7 +368,11 @@ export class ChaosRun {
 
   /** Returns why the cluster is not healthy, given that the last fault has ended at `sinceMs`. */
   #obstacle(sinceMs: Millis): string | undefined {
-    if (!this.#watcher.isHealthy()) return 'some replicas are still out of sync'
+    if (!this.#watcher.isHealthy()) {
+      const silent = this.#watcher.unresponsive()
+      if (silent.length === 0) return 'some replicas are still out of sync'
+      return `${nodeNames(silent)} ${silent.length === 1 ? 'is' : 'are'} not responding`
+    }
     return this.#jobs.map((job) => job.obstacle?.(sinceMs)).find((obstacle) => obstacle !== undefined)
   }
 
@@ -347,6 +388,7 @@ export class ChaosRun {
     const deadline = clock.monotonic() + this.#options.recoveryMs
     for (; ; await delay(clock, this.#pace.recoveryPollMs)) {
       const obstacle = this.#obstacle(sinceMs)
+      this.#waitingFor = obstacle
       if (obstacle === undefined || clock.monotonic() > deadline || signal?.aborted === true) return obstacle
     }
   }

@@ -11,6 +11,7 @@ export const selectorWords: Readonly<Record<string, string>> = {
   random: 'a random node to which the action applies',
   'leader:': 'the leader of TOPIC/PARTITION',
   'coordinator:': 'the coordinator of GROUP',
+  'rack:': 'every node in a rack',
   all: 'every node',
 }
 
@@ -49,12 +50,24 @@ async function select(nodes: FaultNodes, word: string, purpose: Purpose): Promis
   const ids = nodes.members.map(({ id }) => id)
   if (word === 'all') return ids
   if (word === 'random') return randomNode(nodes, purpose)
+  if (word.startsWith('rack:')) return nodesInRack(nodes, word.slice('rack:'.length))
   if (isRole(word)) return [await awaitHolder(nodes, word, purpose)]
   if (/^\d{1,10}$/.test(word)) return [Number(word)]
   throw usageFailure(
     `"${word}" is not a node.`,
-    `Use an id (${ids.join(', ')}), "controller" for the active one, "leader:TOPIC/PARTITION", "coordinator:GROUP", "random" or "all".`,
+    `Use an id (${ids.join(', ')}), "controller" for the active one, "leader:TOPIC/PARTITION", "coordinator:GROUP", "rack:NAME", "random" or "all".`,
   )
+}
+
+/** Returns the nodes of a rack. Throws Failure if there is none. */
+export function nodesInRack({ members }: FaultNodes, name: string): readonly NodeId[] {
+  const ids = members.flatMap(({ id, rack }) => (rack === name ? id : []))
+  if (ids.length > 0) return ids
+  const racks = [...new Set(members.flatMap(({ rack }) => rack ?? []))]
+  throw new Failure(exit.notFound, `no node is in rack "${name}".`, {
+    advice:
+      racks.length === 0 ? 'Start the cluster with racks, as in --racks a,b,c.' : `The racks are ${racks.join(', ')}.`,
+  })
 }
 
 async function randomNode(nodes: FaultNodes, purpose: Purpose): Promise<readonly NodeId[]> {

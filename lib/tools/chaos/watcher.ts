@@ -53,7 +53,11 @@ export class Watcher {
   readonly #views = new Map<NodeId, BrokerView>()
   readonly #ends = new Map<number, Offset>()
   readonly #stopped = new AbortController()
+  /** The brokers whose last poll has failed. */
+  readonly #failing = new Set<NodeId>()
   #quorumEpoch: Epoch = -1
+  /** The active controller, if the quorum is polled. */
+  controller: NodeId | undefined
 
   constructor(
     {
@@ -79,7 +83,12 @@ export class Watcher {
     // A broker forwards DescribeQuorum, which would hold up the other requests of its connection during a fault.
     await Promise.all(
       this.#brokers.flatMap((broker) => [
-        this.#watch(broker, pollMs, (connection) => this.#poll(broker.id, connection)),
+        this.#watch(
+          broker,
+          pollMs,
+          (connection) => this.#poll(broker.id, connection),
+          () => this.#failing.add(broker.id),
+        ),
         ...(quorumPollMs === undefined ? [] : [this.#watch(broker, quorumPollMs, this.#pollQuorum.bind(this))]),
       ]),
     )
@@ -98,6 +107,12 @@ export class Watcher {
   answering(): readonly NodeId[] {
     const now = this.#recorder.now()
     return [...this.#views].filter(([, { at }]) => now - at < this.#monitoring.viewMaxAgeMs).map(([id]) => id)
+  }
+
+  /** Returns the brokers that have not responded recently, or whose last poll has failed. */
+  unresponsive(): readonly NodeId[] {
+    const answering = this.answering()
+    return this.#brokers.flatMap(({ id }) => (answering.includes(id) && !this.#failing.has(id) ? [] : id))
   }
 
   /** Returns the newest view of each partition. */
@@ -125,6 +140,7 @@ export class Watcher {
     broker: WatchedBroker,
     intervalMs: Millis,
     poll: (connection: Connection) => Promise<void>,
+    onFailure?: () => void,
   ): Promise<void> {
     const options = {
       clientId: 'samsa-chaos',
@@ -144,6 +160,7 @@ export class Watcher {
         connection.close()
       } catch {
         // Expected: the broker is down, paused or busy.
+        onFailure?.()
         await delay(this.#deps.clock, this.#monitoring.reconnectMs)
       }
     }
@@ -154,6 +171,7 @@ export class Watcher {
     const quorum = (await connection.request(describeQuorum, { topics })).topics[0]?.partitions[0]
     if (quorum?.errorCode !== 0 || quorum.leaderEpoch <= this.#quorumEpoch) return
     this.#quorumEpoch = quorum.leaderEpoch
+    this.controller = quorum.leaderId
     this.#recorder.add({ e: 'controller', t: this.#recorder.now(), leader: quorum.leaderId, epoch: quorum.leaderEpoch })
   }
 
@@ -174,6 +192,7 @@ export class Watcher {
       if (JSON.stringify(before[partition]) !== JSON.stringify(view))
         this.#recorder.add({ e: 'view', t: this.#recorder.now(), broker: id, partition, leader, epoch, isr, replicas })
     }
+    this.#failing.delete(id)
     this.#views.set(id, { at: this.#recorder.now(), partitions })
     await this.#pollEndOffsets(
       id,

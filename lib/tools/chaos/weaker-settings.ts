@@ -8,13 +8,15 @@ import { type ClusterSettings, type RunOptions, topicConfigsOf } from './run.ts'
 import { topicDurabilities } from './topic-durability.ts'
 
 /** Failed runs leave such topics behind. */
-const topicOfRun = /^chaos-\d+-/
+const topicOfRun = /^(samsa-)?chaos-\d+-/
 
-/**
- * Returns whether the run's topic allows unclean elections, the session timeout, and warnings about weaker topics.
- * Throws KafkaError.
- */
+/** Returns the results of `compareDurability` and `sessionTimeoutOf`. Throws KafkaError. */
 export async function compareSettings(cluster: Cluster, options: RunOptions): Promise<ClusterSettings> {
+  return { ...(await compareDurability(cluster, options)), sessionTimeoutMs: await sessionTimeoutOf(cluster, options) }
+}
+
+/** Returns whether the run's topic allows unclean elections, and warnings about weaker topics. Throws KafkaError. */
+export async function compareDurability(cluster: Cluster, options: RunOptions): Promise<ClusterSettings> {
   const timeoutMs = options.recoveryMs
   const defaults = await newTopicDefaults(cluster, options.topic, timeoutMs)
   const own = Object.entries(topicConfigsOf(options)).map(([name, value]) => ({ name, value }))
@@ -32,7 +34,12 @@ export async function compareSettings(cluster: Cluster, options: RunOptions): Pr
       `Topic "${first.name}" has weaker settings than this run tested: ${describeDurability(first)}.${more}`,
     )
   }
+  return { isUnclean: tested.isUnclean === true, warnings }
+}
+
+/** Returns the time after which the controller fences a silent broker. Throws KafkaError. */
+export async function sessionTimeoutOf(cluster: Cluster, options: RunOptions): Promise<number | undefined> {
   const broker = { type: 'broker', name: String(options.brokers[0]?.id) } as const
-  const [session] = await describeConfigs(cluster, broker, timeoutMs, ['broker.session.timeout.ms'])
-  return { isUnclean: tested.isUnclean === true, warnings, sessionTimeoutMs: session && Number(session.value) }
+  const [session] = await describeConfigs(cluster, broker, options.recoveryMs, ['broker.session.timeout.ms'])
+  return Number(session?.value) || undefined
 }

@@ -5,15 +5,34 @@ import { once } from 'node:events'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { createDirectory, flushPath } from '../../platform/durable-files.ts'
+import { writeFailure } from '../common/failure.ts'
+import { newClusterDir } from '../local-cluster/cluster-files.ts'
+import { writeGitignore } from '../local-cluster/gitignore.ts'
 
 /** Returns the folder that contains the histories. */
 export function historiesPath(dir: string): string {
   return join(dir, 'chaos')
 }
 
+/** Creates the folder for the files of a run that has no local cluster, and returns the directory that holds it. */
+export async function createHistoriesFolder(): Promise<string> {
+  const dir = newClusterDir()
+  await createDirectory(dir).catch((error: unknown) => {
+    throw writeFailure(dir, error)
+  })
+  await writeGitignore(dir)
+  await createDirectory(historiesPath(dir))
+  return dir
+}
+
 /** Returns the path of the script that repeats the faults of a history. */
 export function scriptPathOf(history: string): string {
   return history.replace(/\.jsonl$/, '.sh')
+}
+
+/** Returns the path of the report on a history. */
+export function reportPathOf(history: string): string {
+  return history.replace(/\.jsonl$/, '.html')
 }
 
 /** The number of histories that are kept. Older ones are deleted. */
@@ -38,7 +57,7 @@ export class HistoryFile {
     await createDirectory(folder)
     const existing = (await readdir(folder)).filter((name) => /^\d{8}T\d{6}-seed-\d+\.jsonl$/.test(name)).sort()
     for (const name of existing.slice(0, Math.max(0, existing.length - maxHistories + 1)))
-      for (const file of [name, scriptPathOf(name)]) await rm(join(folder, file), { force: true })
+      for (const file of [name, scriptPathOf(name), reportPathOf(name)]) await rm(join(folder, file), { force: true })
     return new HistoryFile(join(folder, `${now.toISOString().slice(0, 19).replaceAll(/[-:]/g, '')}-seed-${seed}.jsonl`))
   }
 

@@ -19,7 +19,7 @@ export async function localNodes(folder: string, options: ActionOptions): Promis
   // Each node and repair has its own file, so concurrent commands need no lock.
   const rolePath = (repair: Repair, id: NodeId): string => join(historiesPath(dir), `${repair}-${id}.role`)
   return {
-    members: initial.nodes.map(({ id, port, votes }) => ({ id, isBroker: port !== null, isVoter: votes })),
+    members: initial.nodes.map(({ id, port, votes, rack }) => ({ id, isBroker: port !== null, isVoter: votes, rack })),
     timeoutMs,
     requireNode: (id) => void requireNode(initial, id),
     states: async () => processesOf(await requireState(dir)),

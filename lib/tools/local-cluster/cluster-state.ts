@@ -49,6 +49,8 @@ export interface NodeState extends NodeEntry {
   readonly stopped: boolean
   /** Time of the last start in milliseconds since the epoch, or null if the node has never been started. */
   readonly startedAt: number | null
+  /** The rack from `--racks`. */
+  readonly rack?: string | undefined
   /** The build of the last start. Earlier releases do not record it. */
   readonly build?: StartedBuild | undefined
   /** The ports of a broker for the clients that use the name in `--advertise`. */

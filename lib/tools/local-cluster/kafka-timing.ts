@@ -16,13 +16,17 @@ export const kafkaTimingConfigs: Readonly<Record<string, string>> = {
   'samsa.slow.broker.handling.enable': 'false',
 }
 
-interface TimingFlags {
-  readonly kafkaTiming?: true
-  readonly set?: readonly (readonly [string, string])[]
+/** The timing is stored before the user's own settings, so that those take precedence and outlast it. */
+export const kafkaTimingSettings: readonly string[] = Object.entries(kafkaTimingConfigs).map((entry) => entry.join('='))
+
+/** Whether the settings of a cluster include Kafka's timing. */
+export function hasKafkaTiming(settings: readonly string[]): boolean {
+  return kafkaTimingSettings.every((setting) => settings.includes(setting))
 }
 
-/** Expands the flag into `--set` flags. The user's own `--set` takes precedence. */
-export function withKafkaTiming<Flags extends TimingFlags>(flags: Flags): Flags {
-  if (flags.kafkaTiming !== true) return flags
-  return { ...flags, set: [...new Map([...Object.entries(kafkaTimingConfigs), ...(flags.set ?? [])])] }
+/** Returns the settings that the user has given with `--set`. */
+export function withoutKafkaTiming(settings: readonly string[]): readonly string[] {
+  if (!hasKafkaTiming(settings)) return settings
+  const positions = kafkaTimingSettings.map((setting) => settings.indexOf(setting))
+  return settings.filter((_, index) => !positions.includes(index))
 }

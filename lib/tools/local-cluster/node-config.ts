@@ -116,6 +116,7 @@ export function configsOf(state: PlannedCluster, node: NodeState): ReadonlyMap<s
     const separator = setting.indexOf('=')
     entries.set(setting.slice(0, separator), setting.slice(separator + 1))
   }
+  if (node.rack !== undefined) entries.set('broker.rack', node.rack)
   // All nodes run on one machine, so their registry ports are consecutive.
   const registry = entries.get(registryListener)
   const position = state.nodes.findIndex(({ id }) => id === node.id)
@@ -168,6 +169,8 @@ export async function validateConfigs(state: LaidOutCluster): Promise<void> {
     import('../../config/audit.ts'),
   ])
   const brokers = state.nodes.filter(({ port }) => port !== null)
+  if (brokers[0]?.rack !== undefined && state.settings.some((setting) => setting.startsWith('broker.rack=')))
+    throw usageFailure('broker.rack cannot be set for all nodes of a cluster with --racks.')
   if (brokers.length > 1 && state.settings.some((setting) => setting.startsWith('advertised.listeners=')))
     throw usageFailure(
       `advertised.listeners would send clients of all ${brokers.length} brokers to the same address.`,

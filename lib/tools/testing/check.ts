@@ -59,7 +59,7 @@ export async function check(nodes: TestNodes, play: (topic: string) => unknown, 
   }
 }
 
-function observer(nodes: TestNodes): Scenario['observe'] {
+function observer(nodes: TestNodes): NonNullable<Scenario['observe']> {
   let previous = new Map(nodes.running)
   return async () => {
     const [before, now] = [previous, (previous = new Map(nodes.running))]

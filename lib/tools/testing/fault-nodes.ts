@@ -26,7 +26,7 @@ export function faultNodes(nodes: TestNodes, warn: (message: string) => void = (
     else warn(`node ${id} ${running.has(id) ? 'has chaos.enabled=false' : 'is not running'}, so it ignores the fault.`)
   }
   return {
-    members: ids.map((id) => ({ id, isBroker: true, isVoter: nodes.isVoter(id) })),
+    members: ids.map((id) => ({ id, isBroker: true, isVoter: nodes.isVoter(id), rack: nodes.rackOf(id) })),
     timeoutMs,
     requireNode(id) {
       if (!ids.includes(id)) throw usageFailure(`"${id}" does not match any node.`, `The nodes are ${ids.join(', ')}.`)

@@ -4,6 +4,8 @@
  */
 import { keepProcessAlive } from '../../common/system-deps.ts'
 import { Failure, usageFailure } from '../common/failure.ts'
+import { messageOf } from '../../common/errors.ts'
+import { rackNames } from '../local-cluster/racks.ts'
 import { kafkaTimingConfigs } from '../local-cluster/kafka-timing.ts'
 import { SavedNodes, TestNodes } from './nodes.ts'
 import { warnOfUnknownOptions } from './unknown-options.ts'
@@ -27,6 +29,8 @@ export interface ClusterOptions {
   readonly from?: SavedCluster
   /** Number of nodes. With 3, records survive the loss of any one node. Defaults to 1. */
   readonly nodes?: number
+  /** Racks over which the nodes are spread in turn, or their number. By default, there is one node for each rack. */
+  readonly racks?: readonly string[] | number
   /** Port of the first node; the other nodes use the following ports. By default, free ports are chosen. */
   readonly port?: number
   /** The name by which containers reach this machine, such as `host.docker.internal`. See `Cluster.advertised`. */
@@ -295,23 +299,32 @@ export interface Cluster extends AsyncDisposable {
   stop(): Promise<void>
 }
 
+function parseRacks(racks: readonly string[] | number): readonly string[] {
+  try {
+    return rackNames(String(racks))
+  } catch (error) {
+    throw usageFailure(`racks is ${JSON.stringify(racks)}, which is not valid.`, messageOf(error))
+  }
+}
+
 /** Starts an in-process cluster on free local ports, and resolves when it is ready. */
 export async function createCluster(options: ClusterOptions = {}): Promise<Cluster> {
   return explained(async () => {
-    const { from, nodes: count = from?.nodes ?? 1, port = 0, advertise, host, topics, ...rest } = options
-    const { set: own, kafkaTiming, ...others } = rest
+    const racks = options.racks === undefined ? undefined : parseRacks(options.racks)
+    const { from, nodes: count = from?.nodes ?? racks?.length ?? 1, port = 0, advertise, host, ...rest } = options
+    const { topics, set: own, kafkaTiming, racks: _, ...others } = rest
     const set = { ...(kafkaTiming === true && kafkaTimingConfigs), ...own }
     const [unknown] = Object.keys(others)
     if (unknown !== undefined)
       throw usageFailure(
         `createCluster has no option "${unknown}".`,
-        'Its options are from, nodes, port, advertise, host, kafkaTiming, topics and set.',
+        'Its options are from, nodes, racks, port, advertise, host, kafkaTiming, topics and set.',
       )
     rejectMockedTimers()
     const create = topics === undefined ? undefined : await (await import('./topics.ts')).prepareTopics(topics, count)
     if (from !== undefined && !(from instanceof SavedNodes && from.nodes === count))
       throw usageFailure("from must be a snapshot from a cluster's save(), with the same number of nodes.")
-    const nodes = await TestNodes.create(count, set, from, { port, advertise, host })
+    const nodes = await TestNodes.create(count, set, from, { port, advertise, host, racks })
     const finish = async (): Promise<void> => {
       try {
         await create?.(nodes)

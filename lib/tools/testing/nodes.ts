@@ -17,6 +17,7 @@ import {
   testSettings,
 } from '../local-cluster/node-config.ts'
 import { holdPorts } from '../local-cluster/port-reservations.ts'
+import { nodesByRack, withRacks } from '../local-cluster/racks.ts'
 import { PortSearch } from '../local-cluster/port-search.ts'
 import { type BrokerConfig, explicit, resolveConfig } from '../../config/resolve.ts'
 import { separateStore } from '../../node/start/disk/copied-data.ts'
@@ -47,17 +48,22 @@ const hanging: Fault = { kind: 'cut', peers: 'all', direction: 'both' }
 /** Broker configs by name. */
 export type Settings = Readonly<Record<string, string | number | boolean>>
 
-/** The first client port, and the addresses for clients in containers. */
-type Addresses = Pick<PlannedCluster, 'advertise' | 'host'> & { readonly port?: number }
+/** The first client port, the addresses for clients in containers, and the racks. */
+type Layout = Pick<PlannedCluster, 'advertise' | 'host'> & {
+  readonly port?: number
+  readonly racks?: readonly string[] | undefined
+}
 
 /** A snapshot of a test cluster's disks, settings and skipped time. */
 export class SavedNodes {
   readonly settings: readonly string[]
   readonly disks: ReadonlyMap<NodeId, MemoryDisk>
   readonly skipped: SkippedTime
+  readonly racks: readonly string[] | undefined
 
-  constructor(settings: readonly string[], disks: ReadonlyMap<NodeId, MemoryDisk>, skipped: SkippedTime) {
+  constructor({ settings, nodes }: PlannedCluster, disks: ReadonlyMap<NodeId, MemoryDisk>, skipped: SkippedTime) {
     this.settings = settings
+    this.racks = nodes[0]?.rack === undefined ? undefined : [...nodesByRack(nodes).keys()]
     this.disks = disks
     this.skipped = skipped
   }
@@ -96,7 +102,7 @@ export class TestNodes {
     count: number,
     set: Settings,
     saved?: SavedNodes,
-    { port = 0, ...names }: Addresses = {},
+    { port = 0, racks = saved?.racks, ...names }: Layout = {},
   ): Promise<TestNodes> {
     if (!Number.isInteger(count) || count < 1)
       throw usageFailure(`nodes is ${count}, but must be a whole number of at least 1.`)
@@ -108,7 +114,7 @@ export class TestNodes {
     const settings = [...(saved?.settings ?? testSettings.map(asText)), ...own.map(asText)]
     for (let start = 1; ; start++) {
       const search = new PortSearch()
-      const planned = await withPorts(directory, planCluster(count, undefined), port, search)
+      const planned = withRacks(await withPorts(directory, planCluster(count, undefined), port, search), racks)
       const plan = { clusterId: systemRandom.uuid(), nodes: planned, settings, ...names }
       const ids = planned.map(({ id }) => id)
       const nodes = new TestNodes(await withAdvertisedPorts(plan, ids, port === 0 ? 'any' : 'usual', search), saved)
@@ -158,6 +164,10 @@ export class TestNodes {
 
   isVoter(id: NodeId): boolean {
     return this.#plan.nodes.some((node) => node.id === id && node.directoryId !== null)
+  }
+
+  rackOf(id: NodeId): string | undefined {
+    return this.#plan.nodes.find((node) => node.id === id)?.rack
   }
 
   /** Whether a paused node has faults other than its pause. */
@@ -253,7 +263,7 @@ export class TestNodes {
   /** Copies the disks of all nodes at the same instant, so that the snapshot includes every acknowledged record. */
   async save(): Promise<SavedNodes> {
     const copies = [...this.#disks].map(async ([id, disk]) => [id, await disk.copy()] as const)
-    return new SavedNodes(this.#plan.settings, new Map(await Promise.all(copies)), new SkippedTime(this.#skipped))
+    return new SavedNodes(this.#plan, new Map(await Promise.all(copies)), new SkippedTime(this.#skipped))
   }
 
   /** Advances time for stored records, and for group members that are disconnected or have the given client id. */

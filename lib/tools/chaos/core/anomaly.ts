@@ -78,6 +78,8 @@ export class Findings {
   readonly #rows: Row[] = []
   readonly #open = new Map<string, Row>()
   #omitted = 0
+  /** The number of lost records, including those of anomalies that were not kept. */
+  lostRecords = 0
   /** The kinds of anomalies that are not reported. */
   ignored: ReadonlySet<AnomalyKind> = new Set()
 
@@ -90,6 +92,7 @@ export class Findings {
     if (this.ignored.has(finding.kind)) return
     const key = `${finding.kind} ${finding.topic ?? ''} ${finding.partition} ${finding.producer}`
     const row = this.#open.get(key)
+    if (finding.kind === 'lost' && finding.place !== row?.last.place) this.lostRecords++
     if (row !== undefined && (finding.place === row.last.place + 1 || finding.place === row.last.place)) {
       if (finding.place > row.last.place) row.count++
       row.last = finding

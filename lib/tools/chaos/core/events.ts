@@ -3,7 +3,7 @@
  * million records stays readable. Times are milliseconds since the start of the run.
  */
 import type { Epoch, LeaderEpoch, Millis, NodeId, Offset, Timestamp } from '../../../common/ids.ts'
-import { integerFrom, isNumber, isText, isTruth, listOf, parseShaped, type Shape } from './event-shape.ts'
+import { integerFrom, isNumber, isText, isTruth, listOf, objectOf, parseShaped, type Shape } from './event-shape.ts'
 import { type MixedEvent, mixedShapes } from './mixed/events.ts'
 import { type AdminEvent, adminShape } from './admin/operations.ts'
 import { type GroupEvent, groupShapes } from './group-checker.ts'
@@ -36,6 +36,12 @@ export interface BegunEvent {
   readonly sessionTimeoutMs?: Millis | undefined
   /** Set for a deliberate baseline, which can pass although no fault has had an effect. */
   readonly allowsNoEffect?: boolean
+  /** The cluster, as a phrase for the verdict. Absent in the histories of earlier releases. */
+  readonly cluster?: string
+  /** The nodes that have a rack. */
+  readonly racks?: readonly { readonly id: NodeId; readonly rack: string }[]
+  /** Set if the run has seen the cluster only through the protocol, and has repaired nothing. */
+  readonly isRemote?: boolean
 }
 
 /** The workloads of a run. All of them include the plain records of the first. */
@@ -228,6 +234,8 @@ export interface EndedEvent {
   readonly reason: 'complete' | 'interrupted'
   /** All nodes are running, all replicas are in sync, and all partitions are writable. */
   readonly recovered: boolean
+  /** The reason why a remote cluster has not recovered, if it is known. */
+  readonly obstacle?: string | undefined
   /** Whether the high watermarks had reached the log ends before the final read. Earlier releases did not wait. */
   readonly isSettled?: boolean
   /** The number of faults that could not be injected. */
@@ -339,6 +347,8 @@ const shapes: Readonly<Record<ChaosEvent['e'], Shape>> = {
     warnings: (value) => value === undefined || listOf(isText)(value),
     maxOutageMs: (value) => value === undefined || isNumber(value),
     sessionTimeoutMs: (value) => value === undefined || isNumber(value),
+    cluster: (value) => value === undefined || isText(value),
+    racks: (value) => value === undefined || listOf(objectOf({ id: isNumber, rack: isText }))(value),
   },
   sent: records,
   acked: { ...records, offset: integerFrom(-1) },

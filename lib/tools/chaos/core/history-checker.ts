@@ -30,6 +30,8 @@ import { type Evidence, type Judgement, judgeRun } from './verdict.ts'
 export interface Verdict extends Judgement, Evidence {
   /** The anomalies, of which there may be fewer than `anomalyCount`. */
   readonly anomalies: readonly Anomaly[]
+  /** The number of acknowledged records that are missing at the end. */
+  readonly lostRecords: number
   readonly offsetCommits: number
   readonly adminCalls: number
   /** The kinds of resources that admin calls have changed. */
@@ -195,6 +197,7 @@ export class HistoryChecker {
       ...evidence,
       ...judgeRun(evidence),
       anomalies: this.#findings.all(),
+      lostRecords: this.#findings.lostRecords,
       offsetCommits: this.#groups.commits,
       adminCalls: this.#calls.size,
       adminResources: changedResources([...this.#calls.keys()]),

@@ -54,7 +54,7 @@ function failuresOf(evidence: Evidence): readonly string[] {
 }
 
 function clusterFailuresOf({ worst, crashes, ended }: Evidence): readonly string[] {
-  const { recovered = true, ends = [], crashes: exits = 0 } = ended ?? {}
+  const { recovered = true, ends = [], crashes: exits = 0, obstacle } = ended ?? {}
   const crash = crashes.find(({ isDiskFault }) => !isDiskFault)
   const unread = ends.flatMap((end, partition) => (end === null ? [partition] : []))
   return [
@@ -63,6 +63,7 @@ function clusterFailuresOf({ worst, crashes, ended }: Evidence): readonly string
     exits > Number(crash !== undefined) && `Nodes exited unexpectedly ${plural(exits, 'time')}.`,
     !recovered &&
       'Not recovered: after the last fault, some partitions did not become fully in sync and writable in time, or a workload did not finish.',
+    obstacle !== undefined && `In the end, ${obstacle}. Only the scenario can repair a remote cluster.`,
     unread.length > 0 &&
       `Could not read to the end of partition${unread.length === 1 ? '' : 's'} ${unread.join(', ')}.`,
   ].filter((reason) => reason !== false)

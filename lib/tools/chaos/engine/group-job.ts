@@ -24,6 +24,13 @@ const lifetimesMs: readonly Millis[] = [11_000, 17_000]
 /** A member whose departure was lost in a fault keeps its partitions for this long, by default. */
 const consumerSessionMs: Millis = 45_000
 
+const groupOf = (topic: string, protocol: Protocol): string => `${topic}-${protocol}`
+
+/** Returns the groups that read a run's topic. */
+export function groupsOf(topic: string): readonly string[] {
+  return [groupOf(topic, 'classic'), groupOf(topic, 'consumer')]
+}
+
 export class GroupJob implements Job {
   readonly #context: JobContext
   readonly #group: string
@@ -39,7 +46,7 @@ export class GroupJob implements Job {
 
   constructor(protocol: Protocol, context: JobContext) {
     this.#context = context
-    this.#group = `${context.topic}-${protocol}`
+    this.#group = groupOf(context.topic, protocol)
     this.#client = context.newClient()
     this.#coordinator = new GroupCoordinator(this.#client, this.#group)
     const members = lifetimesMs.map((lifetimeMs) => {

@@ -4,6 +4,7 @@ import { expectations } from '../../chaos/core/application/events.ts'
 import { runDefaults } from '../../chaos/core/schedule.ts'
 import { integer } from '../../common/values.ts'
 import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
+import { junitOption, reportOption } from './report-flags.ts'
 import { kafkaTimingOption } from '../../local-cluster/kafka-timing.ts'
 import { configEntry } from '../shared/config-units.ts'
 import { keyValue, names, seconds, variableNames } from '../shared/parsers.ts'
@@ -118,6 +119,8 @@ export const declareChaosApp = (chaos: CliCommand) =>
     .addOption(
       new Option('--dir <path>', 'use the running local cluster in this directory').default('', 'a new cluster'),
     )
+    .option(...reportOption)
+    .option(...junitOption)
     .optionsGroup('  Tuning:')
     .option('--rate <count>', 'records per second', integer(1, 100_000), 50)
     .option(

@@ -72,13 +72,19 @@ export async function readBaseline(flags: ChaosAppFlags): Promise<Learned | unde
 
 /** Returns the current command line, changed to repeat only one fault. `command` is the application's command. */
 export function repeatCommand(command: readonly string[], fault: string, history: string): string {
+  return changedLine(command, faultFlags, ['--only', fault, '--seconds', String(repeatSeconds), '--baseline', history])
+}
+
+/** Returns the current command line with this seed, which repeats the whole run. */
+export function seededCommand(command: readonly string[], seed: number): string {
+  return changedLine(command, ['--seed'], ['--seed', String(seed)])
+}
+
+function changedLine(command: readonly string[], removed: readonly string[], added: readonly string[]): string {
   const words = process.argv.slice(2)
   const end = words.includes('--') ? words.indexOf('--') : words.length - command.length
   const kept = words
     .slice(0, end)
-    .filter(
-      (word, index) => !faultFlags.includes(word.split('=')[0] ?? '') && !faultFlags.includes(words[index - 1] ?? ''),
-    )
-  const added = ['--only', fault, '--seconds', String(repeatSeconds), '--baseline', history]
+    .filter((word, index) => !removed.includes(word.split('=')[0] ?? '') && !removed.includes(words[index - 1] ?? ''))
   return ['samsa', ...kept, ...added, '--', ...command].map(quoteForShell).join(' ')
 }

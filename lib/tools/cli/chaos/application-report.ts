@@ -2,20 +2,20 @@
 import type { ChaosAppFlags } from './application-flags.ts'
 import type { ApplicationRun } from '../../chaos/application/run.ts'
 import type { ApplicationEndedError, ApplicationRunOptions } from '../../chaos/application/run-types.ts'
-import { runPage } from '../../chaos/core/application/page.ts'
+import { type ApplicationContext, applicationReport } from '../../chaos/report/application-report.ts'
 import type { NamedDependency } from '../../local-chaos/application-dependencies.ts'
 import type { SampleProblem } from '../../chaos/core/application/sample.ts'
 import { coverageLines, findingLines, greenText, totalsText } from '../../chaos/core/application/text.ts'
 import { type ApplicationVerdict, faultToRepeat } from '../../chaos/core/application/verdict.ts'
 import type { TestedKind } from '../../chaos/core/application/crash-points.ts'
 import type { FaultPlan } from '../../chaos/application/fault-phase.ts'
-import { type Learned, repeatCommand } from './application-repeat.ts'
+import { type Learned, repeatCommand, seededCommand } from './application-repeat.ts'
 import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import { bytes } from '../../../common/quantities.ts'
 import { print, say, styled } from '../shared/output.ts'
 import { type CommandProcesses, maxLogBytes } from '../../local-chaos/application-processes.ts'
 import { graceMs } from '../../../platform/user-command.ts'
-import { writeDurably } from '../../../platform/durable-files.ts'
+import { writeReports } from './report-files.ts'
 
 /** The parameters that the runs without and with faults share. */
 export interface Plan {
@@ -34,7 +34,7 @@ export interface Plan {
 }
 
 /** The result of one run. */
-export interface Outcome {
+export interface Outcome extends Pick<ApplicationContext, 'nodes' | 'changes'> {
   readonly run: ApplicationRun
   readonly verdict: ApplicationVerdict
   readonly history: string
@@ -116,10 +116,17 @@ export async function report(plan: Plan, outcome: Outcome): Promise<number> {
     ...warnings.map((text) => `WARNING  ${text}`),
     ...explanations,
   ]
-  await writeDurably(page, runPage(run.seen, [totalsText(verdict), ...lines, ...coverageLines(verdict, 'all')]))
   const { passed, ending } = verdict
   const fault = faultToRepeat(verdict)
   const repeat = fault === undefined ? null : repeatCommand(plan.command, fault, history)
+  const facts = {
+    Repeat: repeat ?? undefined,
+    'Whole run': seededCommand(plan.command, seed),
+    History: history,
+    Output: logPath,
+  }
+  const context = { ...outcome, warnings: [...warnings, ...explanations], facts }
+  await writeReports(applicationReport(run.seen, verdict, context), page, flags.junit)
   if (flags.json === true) print(JSON.stringify({ ...verdict, withFaults: hadFaults, history, page, repeat, warnings }))
   else {
     print(totalsText(verdict))

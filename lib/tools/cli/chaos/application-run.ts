@@ -1,4 +1,7 @@
 /** Connects one run of `samsa chaos app` to its cluster, the application's processes, the proxies and the history. */
+import type { Cluster } from '../../../client/cluster.ts'
+import { EventReader } from '../../../client/events/event-reader.ts'
+import type { MetadataEvent } from '../../../common/metadata-events.ts'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { assessGroup } from '../../../client/explain/explain-group.ts'
@@ -17,7 +20,6 @@ import { type ClusterState, requireState } from '../../local-cluster/cluster-sta
 import { queryNodes } from '../../local-cluster/node-client.ts'
 import { clusterVariables } from '../exec/cluster-variables.ts'
 import { withTemporaryCluster } from '../exec/temporary-cluster.ts'
-import { withKafkaTiming } from '../../local-cluster/kafka-timing.ts'
 import { assessmentText } from '../explain/group.ts'
 import { requestSender, runShellCommand, stateCommand } from '../../local-chaos/application-commands.ts'
 import { withProxies } from '../../local-chaos/application-dependencies.ts'
@@ -54,8 +56,8 @@ export async function withCluster<T>(
     )
   }
   if (flags.dir !== '') return useState(await requireState(flags.dir))
-  const { nodes, set = [] } = withKafkaTiming(flags)
-  return withTemporaryCluster('app', { nodes, set, timeout: 60 }, useState)
+  const { nodes, set = [], kafkaTiming } = flags
+  return withTemporaryCluster('app', { nodes, set, kafkaTiming, timeout: 60 }, useState)
 }
 
 /** Runs the application once. Throws Failure. */
@@ -93,7 +95,8 @@ export async function runOnce(plan: Plan, cluster: UsedCluster, { faults, replay
   const hide = flags.json === true ? undefined : showProgress(() => run.view(), faults)
   try {
     const verdict = await run.run()
-    return { run, verdict, history: history.path, processes, explanations, warnings: [] }
+    const changes = await clusterChanges(state, run.seen.begun?.wallClock ?? 0)
+    return { run, verdict, history: history.path, processes, explanations, warnings: [], nodes: state.nodes, changes }
   } catch (error) {
     if (error instanceof ApplicationEndedError) throw endedFailure(plan, error, processes)
     if (error instanceof ApplicationNotAcceptingError) throw rejectedFailure(plan, error.message, processes)
@@ -104,6 +107,18 @@ export async function runOnce(plan: Plan, cluster: UsedCluster, { faults, replay
     await history.close()
     await writeDurably(serialPath, String(run.unusedSerial))
   }
+}
+
+/** Returns the elections and the changes of partitions for the report, or undefined if they cannot be read. */
+function clusterChanges({ nodes }: ClusterState, since: number): Promise<Outcome['changes']> {
+  const timeoutMs = 5000
+  const read = async (cluster: Cluster): Promise<Outcome['changes']> => {
+    const changes: MetadataEvent[] = []
+    for await (const { events } of new EventReader(cluster, { from: 0, since, wantsRecords: false }).stored(timeoutMs))
+      changes.push(...events.filter(({ kind }) => kind === 'election' || kind === 'leader' || kind === 'isr'))
+    return changes
+  }
+  return queryNodes(nodes, timeoutMs, read).catch(() => undefined)
 }
 
 /** The maximum number of groups that are explained, and the timeout of each request. */

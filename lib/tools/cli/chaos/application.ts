@@ -1,7 +1,9 @@
 /** `samsa chaos app`: tests the user's application, first without faults and then with them. */
+import { applicationReport } from '../../chaos/report/application-report.ts'
+import { reserveReports, writeReports } from './report-files.ts'
+import type { ReportFileFlags } from './report-flags.ts'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { createDirectory } from '../../../platform/durable-files.ts'
 import { type ChaosAppFlags, defaultSeconds } from './application-flags.ts'
 import { behaviourLines, findObstacle, recordText } from '../../chaos/core/application/baseline.ts'
 import { learn } from '../../chaos/core/application/behaviour.ts'
@@ -24,9 +26,7 @@ import { possibleKinds } from '../../chaos/core/schedule.ts'
 import type { FaultPlan } from '../../chaos/application/fault-phase.ts'
 import { type Learned, parseOnly, readBaseline } from './application-repeat.ts'
 import { exit, Failure, usageFailure } from '../../common/failure.ts'
-import { newClusterDir } from '../../local-cluster/cluster-files.ts'
 import { requireState } from '../../local-cluster/cluster-state.ts'
-import { writeGitignore } from '../../local-cluster/gitignore.ts'
 import { plural } from '../../../common/quantities.ts'
 import { systemRandom } from '../../../common/system-deps.ts'
 import { requireCommand } from '../exec/command-process.ts'
@@ -42,7 +42,7 @@ import { announce, obstacleFailure, type Outcome, type Plan, report } from './ap
 import { readSchemaFile } from '../../common/schema-files.ts'
 import { readLookupFile, readSampleFile } from './application-sample.ts'
 import { faultsOf } from './fault-words.ts'
-import { eachLine, historiesPath } from '../../local-chaos/history-file.ts'
+import { createHistoriesFolder, eachLine, historiesPath } from '../../local-chaos/history-file.ts'
 
 /** Runs the application without and with faults, and prints the verdict. */
 export async function chaosApplication(command: readonly string[], flags: ChaosAppFlags): Promise<number> {
@@ -175,10 +175,8 @@ async function buildPlan(command: readonly string[], flags: ChaosAppFlags): Prom
   for (const [topic, file] of flags.lookup ?? [])
     lookups.set(topic, [...(lookups.get(topic) ?? []), ...(await readLookupFile(file))])
   const seed = flags.seed ?? systemRandom.below(1_000_000_000)
-  const folder = historiesPath(newClusterDir())
-  await createDirectory(newClusterDir())
-  await writeGitignore(newClusterDir())
-  await createDirectory(folder)
+  await reserveReports(flags)
+  const folder = historiesPath(await createHistoriesFolder())
   const logPath = join(folder, `${seed}.log`)
   await rm(logPath, { force: true })
   return {
@@ -190,7 +188,7 @@ async function buildPlan(command: readonly string[], flags: ChaosAppFlags): Prom
     learned,
     dependencies,
     logPath,
-    pagePath: join(folder, `${seed}.html`),
+    pagePath: flags.report ?? join(folder, `${seed}.html`),
     stop: new AbortController(),
     options: {
       seed,
@@ -239,7 +237,10 @@ function parseKinds({ faults, nodes, poison, only, send }: ChaosAppFlags): reado
 }
 
 /** Prints the verdict on the history of an earlier run. Throws Failure. */
-export async function checkApplication(path: string, flags: { readonly json?: true }): Promise<number> {
+export async function checkApplication(
+  path: string,
+  flags: ReportFileFlags & { readonly json?: true },
+): Promise<number> {
   const seen = new Observation()
   await eachLine(path, (line, number) => {
     const event = parseApplicationEvent(line)
@@ -259,6 +260,8 @@ export async function checkApplication(path: string, flags: { readonly json?: tr
       `${path} is a run without faults from which the application's normal output cannot be learned.`,
       'Its records have no output, or equal records have different numbers of outputs. "samsa chaos app" explains why.',
     )
+  const context = { nodes: [], changes: undefined, warnings: [], facts: { History: path } }
+  await writeReports(applicationReport(seen, verdict, context), flags.report, flags.junit)
   if (flags.json === true) print(JSON.stringify({ ...verdict, history: path }))
   else
     for (const line of [

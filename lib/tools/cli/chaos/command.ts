@@ -16,6 +16,7 @@ import {
   withGrace,
 } from './flags.ts'
 import { type FaultKind, faultOptionFlags, faultsIn, faultTable } from '../../../common/fault-table.ts'
+import { junitOption, reportOption } from './report-flags.ts'
 import type { FaultOptions } from '../../chaos/fault-values.ts'
 
 export function addChaos(program: CliCommand): void {
@@ -60,11 +61,14 @@ function addFault(chaos: CliCommand, kind: FaultKind): unknown {
     (await loadFaults()).chaosFault(kind, words, flags)
   if (row.scope === 'sides')
     return command
-      .argument('<sides>', 'node ids of each side, with a slash between the sides; unlisted nodes can reach every side')
+      .argument(
+        '<sides>',
+        'node ids or "rack:NAME" of each side, with a slash between the sides; unlisted nodes can reach every side',
+      )
       .handler(async () => (sides, flags) => run([sides], flags))
   if (row.scope === 'link')
     return command
-      .argument('<from>', 'a node id, "controller" or "leader:TOPIC/PARTITION"')
+      .argument('<from>', 'a node id, "controller", "leader:TOPIC/PARTITION" or "rack:NAME"')
       .argument('<to>', 'the node at the other end')
       .handler(async () => (from, to, flags) => run([from, to], flags))
   if (row.options?.by === undefined) return command.argument('<nodes...>', targets).handler(async () => run)
@@ -107,8 +111,10 @@ function addOthers(chaos: CliCommand): void {
     .command('check')
     .description('check the history of a chaos run again')
     .argument('<file>', 'history file written by "samsa chaos run"')
+    .option(...reportOption)
+    .option(...junitOption)
     .option('--json', 'print JSON')
     .option('--verbose', 'on failure, show details')
     .examples('samsa chaos check .samsa/chaos/20260131T120000-seed-7.jsonl')
-    .handler(async () => (await import('./run.ts')).chaosCheck)
+    .handler(async () => (await import('./check.ts')).chaosCheck)
 }

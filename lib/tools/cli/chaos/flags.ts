@@ -9,10 +9,11 @@ import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts
 import { integer } from '../../common/values.ts'
 import { seconds } from '../shared/parsers.ts'
 import { type FaultKind, faultOptionFlags, faultTable, optionsOfFault } from '../../../common/fault-table.ts'
+import { junitOption, reportOption } from './report-flags.ts'
 import { configEntry } from '../shared/config-units.ts'
 
 export const targets =
-  'node ids, "controller" for the active one, "leader:TOPIC/PARTITION", "coordinator:GROUP", "random" or "all"'
+  'node ids, "controller" for the active one, "leader:TOPIC/PARTITION", "coordinator:GROUP", "rack:NAME", "random" or "all"'
 
 /** Declares a subcommand with the options that all node commands share. */
 export const declareAct = (chaos: CliCommand, name: string) =>
@@ -188,9 +189,24 @@ export const declareChaosRun = (chaos: CliCommand) =>
       'how long each fault lasts: 20s (default: a few seconds, and longer for partial faults and long session timeouts)',
     )
     .option('--allow-no-effect', 'pass even if no fault has an effect on the load, for a deliberate baseline')
+    .option('--time-limit <time>', 'stop the scenario after this time, and fail: 5m (default: no limit)')
+    .option(...reportOption)
+    .option(...junitOption)
     .dirOptions()
+    .optionsGroup('Temporary cluster (also used if there is no local cluster):')
+    .option('--temporary', 'start a cluster for this run; the next flags also do so')
+    .temporaryOptions(3)
+    .option('--from <name>', 'start from a cluster saved with "samsa save"')
+    .optionsGroup('Any Kafka-compatible cluster (needs a scenario):')
+    .option('-b, --bootstrap <addresses>', 'HOST:PORT[,HOST:PORT]…')
+    .option('--profile <name>', 'cluster saved with "samsa profile"')
+    .option('--command-config <file>', 'Kafka client properties for TLS and authentication')
+    .option('--keep-topics', 'do not delete the topics and groups of the run')
     .examples(
       'samsa chaos run',
+      'samsa chaos run --faults kill --seconds 15 --temporary',
+      'samsa chaos run --profile staging -- ./kill-a-broker.sh',
+      'samsa chaos run --nodes 6 --racks a,b,c -- samsa chaos kill rack:a --for 5s',
       'samsa chaos run --seconds 300 --seed 7',
       'samsa chaos run --faults kill,pause,split',
       'samsa chaos run --faults link,cpu-slow --hold 15s --max-outage 3s',

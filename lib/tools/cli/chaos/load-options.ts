@@ -4,15 +4,23 @@ import { runDefaults } from '../../chaos/core/schedule.ts'
 import { parseTimeLimit } from '../../chaos/fault-values.ts'
 import type { RunOptions } from '../../chaos/run.ts'
 import { usageFailure } from '../../common/failure.ts'
-import { dirFlag } from '../../local-cluster/cluster-files.ts'
-import type { ClusterState } from '../../local-cluster/cluster-state.ts'
+import type { NodeEntry } from '../../local-cluster/cluster-state.ts'
 import type { LoadFlags } from './flags.ts'
 
-type Flags = LoadFlags & { readonly dir: string; readonly allowNoEffect?: true | undefined }
+/** `selection` has the flags that select the cluster, each with a leading space. */
+type Flags = LoadFlags & {
+  readonly selection: string
+  readonly allowNoEffect?: true | undefined
+  readonly timeLimit?: string | undefined
+}
 
 /** Returns the options of a run without a schedule. Throws Failure. */
-export function loadOptions(state: ClusterState, flags: LoadFlags, seed: number): RunOptions {
-  const brokers = state.nodes.flatMap(({ id, host, port }) => (port === null ? [] : [{ id, host, port }]))
+export function loadOptions(
+  nodes: readonly Pick<NodeEntry, 'id' | 'host' | 'port'>[],
+  flags: LoadFlags,
+  seed: number,
+): RunOptions {
+  const brokers = nodes.flatMap(({ id, host, port }) => (port === null ? [] : [{ id, host, port }]))
   const replicas = flags.replicationFactor ?? Math.min(3, brokers.length)
   if (replicas > brokers.length)
     throw usageFailure(`--replication-factor ${replicas} needs ${replicas} brokers, but there are ${brokers.length}.`)
@@ -26,7 +34,7 @@ export function loadOptions(state: ClusterState, flags: LoadFlags, seed: number)
     partitions: flags.partitions,
     topic: `chaos-${seed}-${Date.now().toString(36)}`,
     replicas,
-    nodes: state.nodes.map(({ id }) => id),
+    nodes: nodes.map(({ id }) => id),
     brokers,
     acks: flags.acks === '1' ? 1 : undefined,
     topicConfigs: Object.fromEntries(flags.config ?? []),
@@ -37,7 +45,7 @@ export function loadOptions(state: ClusterState, flags: LoadFlags, seed: number)
 
 /** Formats the flags that differ from their defaults, each with a leading space. */
 export function loadWords(flags: Flags, schedule = ''): string {
-  const { workload, partitions, rate, replicationFactor, maxOutage, acks, config = [], recovery, dir } = flags
+  const { workload, partitions, rate, replicationFactor, maxOutage, acks, config = [], recovery } = flags
   const words = [
     workload !== 'records' && ` --workload ${workload}`,
     schedule,
@@ -49,7 +57,8 @@ export function loadWords(flags: Flags, schedule = ''): string {
     ...config.map((entry) => ` --config ${quoteForShell(entry.join('='))}`),
     recovery !== runDefaults.recovery && ` --recovery ${recovery}`,
     flags.allowNoEffect === true && ' --allow-no-effect',
-    dirFlag(dir),
+    flags.timeLimit !== undefined && ` --time-limit ${quoteForShell(flags.timeLimit)}`,
+    flags.selection,
   ]
   return words.filter(Boolean).join('')
 }

@@ -42,7 +42,8 @@ export class ChaosScreen {
     if (this.#isTerminal) this.#draw(this.#lines(view))
     else if (view.elapsedMs - this.#printedAt >= 10_000) {
       this.#printedAt = view.elapsedMs
-      say(`${stamp(view.elapsedMs)}  ${this.#summary(view)}`)
+      const waiting = view.obstacle === undefined || view.elapsedMs < 1000 ? '' : `; waiting, because ${view.obstacle}`
+      say(`${stamp(view.elapsedMs)}  ${this.#summary(view)}${waiting}`)
     }
   }
 

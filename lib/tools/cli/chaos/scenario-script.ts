@@ -23,17 +23,13 @@ export function scenarioScript(
   /** The last response of each broker. A broker that does not respond still has its faults. */
   const injected = new Map<NodeId, readonly Fault[]>()
   return {
-    play: async (signal) =>
-      runScript(
-        command,
-        { ...process.env, ...(await clusterVariables(initial)), SAMSA_CHAOS_TOPIC: topic },
-        output,
-        signal,
-      ),
+    play: async (signal, replicas) =>
+      runScript(command, { ...(await clusterVariables(initial)), ...runVariables(topic, replicas) }, output, signal),
     async observe() {
+      // A node that dies delays this request, so the processes are read after it.
+      for (const [id, faults] of await activeFaults(previous, observationTimeoutMs)) injected.set(id, faults)
       const [before, state] = [previous, (previous = await requireState(initial.dir))]
       const processes = await processesOf(state)
-      for (const [id, faults] of await activeFaults(state, observationTimeoutMs)) injected.set(id, faults)
       return state.nodes.flatMap(({ id, pid }) => {
         // A new pid reveals a restart between two observations.
         const hasRestarted = before.nodes.some((node) => node.id === id && node.pid !== pid)
@@ -45,13 +41,20 @@ export function scenarioScript(
   }
 }
 
-async function runScript(
+/** Returns the variables that describe a run to its script. */
+export function runVariables(topic: string, [leader, ...followers]: readonly NodeId[]): NodeJS.ProcessEnv {
+  return { SAMSA_CHAOS_TOPIC: topic, SAMSA_CHAOS_LEADER: String(leader), SAMSA_CHAOS_FOLLOWERS: followers.join(' ') }
+}
+
+/** Runs a scenario's command with additional variables. Rejects if it fails. */
+export async function runScript(
   command: readonly string[],
-  env: NodeJS.ProcessEnv,
+  variables: NodeJS.ProcessEnv,
   output: Output,
   signal: AbortSignal,
 ): Promise<void> {
   if (signal.aborted) return
+  const env = { ...process.env, ...variables }
   const script = await startCommand(command, { stdio: ['ignore', output, output], env })
   const kill = (): void => script.signal('SIGKILL')
   // The grace period lets an interrupted script undo the faults that only it knows.

@@ -12,7 +12,9 @@ import { hasClusterFailed } from '../../chaos/core/verdict.ts'
 import { ChaosRun } from '../../chaos/run.ts'
 import { exit, Failure, readFailure, usageFailure } from '../../common/failure.ts'
 import { localRunDeps } from '../../local-chaos/run-deps.ts'
+import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { type ClusterState, requireState } from '../../local-cluster/cluster-state.ts'
+import { nodesByRack } from '../../local-cluster/racks.ts'
 import { requireCommand } from '../exec/command-process.ts'
 import { type TemporaryClusterFlags, withTemporaryCluster } from '../exec/temporary-cluster.ts'
 import { print, printJson, say } from '../shared/output.ts'
@@ -59,11 +61,14 @@ export async function chaosShrink(path: string, flags: ShrinkFlags): Promise<num
   const { kept, runs, failures, isComplete } = await shrink(all, suspect, trial, flags)
   if (kept === all && failures === 0)
     throw new Failure(exit.failed, `the failure of ${path} was not reproduced.`, {
-      advice: `${obstacle === undefined ? 'Raise --budget, or check' : `${obstacle}\nCheck`} that this command fails: ${scenarioLine([...interpreter, path], flags)}`,
+      advice: `${obstacle === undefined ? 'Raise --budget, or check' : `${obstacle}\nCheck`} that this command fails: ${scenarioLine([...interpreter, path], { ...flags, selection: dirFlag(flags.dir) })}`,
     })
   const script = `${path.replace(/\.sh$/, '')}.min.sh`
   await writeDurably(script, scriptOf(kept), 0o777)
-  const [faults, repeat] = [kept.map((index) => lines[index]), scenarioLine([...interpreter, script], flags)]
+  const [faults, repeat] = [
+    kept.map((index) => lines[index]),
+    scenarioLine([...interpreter, script], { ...flags, selection: dirFlag(flags.dir) }),
+  ]
   if (flags.json === true) printJson({ script, originalFaults: all.length, faults, runs, failures, isComplete, repeat })
   else {
     print(`Kept ${kept.length} of ${plural(all.length, 'fault')}${isComplete ? '' : ', but the search was cut short'}:`)
@@ -110,7 +115,14 @@ function similarCluster({ nodes, settings, secure }: ClusterState): TemporaryClu
     .map((setting) => [setting.slice(0, setting.indexOf('=')), setting.slice(setting.indexOf('=') + 1)] as const)
     .filter(([key]) => !/listeners?$/.test(key))
   const layout = { nodes: nodes.length - controllers, ...(controllers > 0 && { controllers }) }
-  return { ...layout, set, timeout: 60, ...(secure === true && { secure }) }
+  const racks = [...nodesByRack(nodes).keys()]
+  return {
+    ...layout,
+    set,
+    racks: racks.length === 0 ? undefined : racks,
+    timeout: 60,
+    ...(secure === true && { secure }),
+  }
 }
 
 /** Returns the command in the first line of a script. The path of `sh` is left out, because Windows has no /bin. */
@@ -138,7 +150,7 @@ function runScript(
     await writeDurably(path, script)
     const redirection = flags.verbose === true ? '' : ` 2>${quoteForShell(log)}`
     const command = ['sh', '-c', `PATH="$(cd "$0" && pwd):$PATH" exec "$@"${redirection}`, bin, ...interpreter, path]
-    const options = loadOptions(state, flags, 0)
+    const options = loadOptions(state.nodes, flags, 0)
     const scenario = scenarioScript(command, state, options.topic, flags.verbose === true ? 2 : 'ignore')
     const verdict = await new ChaosRun({ ...options, scenario }, localRunDeps(state, say), signal).run()
     const errors = await readFile(log, 'utf8').catch(() => '')

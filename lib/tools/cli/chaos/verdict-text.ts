@@ -9,6 +9,8 @@ import { count, duration, plural } from '../../../common/quantities.ts'
 import { print, printJson, styled, table } from '../shared/output.ts'
 import { describeDurability } from '../../chaos/core/durability.ts'
 import { effectsText } from '../../chaos/core/verdict.ts'
+import { exit } from '../../common/failure.ts'
+import { visible } from '../../common/visible-text.ts'
 import { quoteForShell } from '../../../platform/shell.ts'
 import { dirFlag } from '../../local-cluster/cluster-files.ts'
 
@@ -23,7 +25,9 @@ export interface VerdictPlace {
   /** The command that repeats the run; undefined if it is unknown. */
   readonly repeat: string | undefined
   /** The directory of the cluster, if it is known. */
-  readonly dir?: string
+  readonly dir?: string | undefined
+  /** The path of the report, if one is written. */
+  readonly page: string | undefined
   /** The script with the faults of a failed run, and the commands that run and shrink it. */
   readonly script?: { readonly path: string; readonly replay: string; readonly shrink: string } | undefined
 }
@@ -41,7 +45,11 @@ export async function report(verdict: Verdict, flags: ReportFlags, place: Verdic
   printResult(verdict, place)
 }
 
-function printVerdictJson(verdict: Verdict, { history, repeat, script }: VerdictPlace): void {
+export function exitCodeOf({ result }: Verdict): number {
+  return result === 'passed' ? exit.ok : exit.failed
+}
+
+function printVerdictJson(verdict: Verdict, { history, repeat, script, page, dir }: VerdictPlace): void {
   const {
     result,
     reasons,
@@ -64,6 +72,7 @@ function printVerdictJson(verdict: Verdict, { history, repeat, script }: Verdict
     seed: begun?.seed ?? null,
     seconds: begun?.seconds ?? null,
     topic: begun?.topic ?? null,
+    cluster: begun?.cluster ?? null,
     interrupted: ended?.reason === 'interrupted',
     recovered: ended?.recovered ?? false,
     missedFaults: ended?.missedFaults ?? 0,
@@ -80,6 +89,7 @@ function printVerdictJson(verdict: Verdict, { history, repeat, script }: Verdict
           },
     warnings,
     anomalyCount,
+    lostRecords: verdict.lostRecords,
     anomalies,
     worst: verdict.worst === undefined ? null : { ...verdict.worst.anomaly, fault: verdict.worst.fault?.id ?? null },
     offsetCommits: verdict.offsetCommits,
@@ -104,6 +114,8 @@ function printVerdictJson(verdict: Verdict, { history, repeat, script }: Verdict
       unreadableMs: rounded(fault.unreadableMs),
     })),
     history,
+    page: page ?? null,
+    dir: result === 'failed' ? (dir ?? null) : null,
     repeat: repeat ?? null,
     script: script ?? null,
   })
@@ -143,6 +155,7 @@ function printScope(verdict: Verdict): void {
   const unknown = records.sent - records.acknowledged - records.refused
   const details = [
     `${count(records.acknowledged)} acknowledged`,
+    ...(verdict.lostRecords > 0 ? [`${count(verdict.lostRecords)} lost`] : []),
     ...(unknown > 0 ? [`${count(unknown)} unconfirmed`] : []),
     ...(records.refused > 0 ? [`${count(records.refused)} refused`] : []),
     `read ${count(records.read)} times`,
@@ -158,6 +171,7 @@ function printScope(verdict: Verdict): void {
   const changed = adminResources.map((kind) => (kind === 'acl' ? 'ACLs' : `${kind}s`)).join(', ') || 'no changes'
   if (offsetCommits > 0) print(`${plural(offsetCommits, 'committed offset')} of consumer groups checked.`)
   if (adminCalls > 0) print(`${plural(adminCalls, 'admin call')} checked for linearizability (${changed}).`)
+  if (begun?.cluster !== undefined) print(`Cluster: ${visible(begun.cluster)}`)
   if (begun !== undefined) print(`Tested:  acks=${begun.acks ?? 'all'}, ${describeDurability(begun)}`)
   for (const warning of verdict.warnings) if (!verdict.reasons.includes(warning)) print(styled(warning, 'yellow'))
   if (verdict.ended?.reason === 'interrupted') print('Interrupted before the last fault.')
@@ -170,6 +184,7 @@ function printResult(verdict: Verdict, place: VerdictPlace): void {
   if (result !== 'passed' && faults.length > 0 && !reasons.some((reason) => reason.startsWith(effectsText(verdict))))
     print(effectsText(verdict))
   print(`History: ${history}`)
+  if (place.page !== undefined) print(`Report:  ${place.page}`)
   if (repeat !== undefined) print(`Repeat:  ${repeat}`)
   if (script !== undefined) print(`Script:  ${script.replay}`)
   const colour = ({ passed: 'green', failed: 'red', inconclusive: 'yellow' } as const)[result]

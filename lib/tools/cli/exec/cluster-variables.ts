@@ -5,7 +5,7 @@ import { advertisedAddresses, configsOf } from '../../local-cluster/node-config.
 import { adminUser, appUser, authorityPath } from '../../local-cluster/security-files.ts'
 
 /** Environment variables for the bootstrap address that clients and frameworks read. */
-const addressVariables = [
+export const addressVariables = [
   'KAFKA_BROKERS',
   'KAFKA_BOOTSTRAP_SERVERS',
   'SPRING_KAFKA_BOOTSTRAP_SERVERS',

@@ -5,7 +5,6 @@ import { constants, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { exit } from '../../common/failure.ts'
 import { logPath, olderLogPath, statePath } from '../../local-cluster/cluster-files.ts'
-import { withKafkaTiming } from '../../local-cluster/kafka-timing.ts'
 import { rejectReservedKeys } from '../../local-cluster/node-config.ts'
 import type { ClusterState } from '../../local-cluster/cluster-state.ts'
 import { systemRandom } from '../../../common/system-deps.ts'
@@ -23,14 +22,15 @@ export async function exec(command: readonly string[], flags: ExecFlags): Promis
   rejectReservedKeys(flags.set ?? [])
   requireCommand(command)
   // The size of a saved cluster is not known yet, so `startFaults` checks it.
-  if (flags.faults !== undefined) nodeFaults(flags.faults, flags.from === undefined ? (flags.nodes ?? 1) : Infinity)
+  if (flags.faults !== undefined)
+    nodeFaults(flags.faults, flags.from === undefined ? (flags.nodes ?? flags.racks?.length ?? 1) : Infinity)
   const createTopics = await topicCreator(flags.topics, flags.timeout)
   const dir = await mkdtemp(join(tmpdir(), 'samsa-exec-'))
   const dismissWatchdog = watchCluster(dir)
   let ending: CommandEnding | undefined
   let keepsLogs = true
   try {
-    const state = await startTemporaryCluster(dir, withKafkaTiming(flags))
+    const state = await startTemporaryCluster(dir, flags)
     keepsLogs = false
     const outcome = await createTopics(state)
     if (outcome !== exit.ok) return outcome

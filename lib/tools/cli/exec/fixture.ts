@@ -9,7 +9,6 @@ import { clientConfigPath, logPath, olderLogPath, securityPath, statePath } from
 import { type ClusterState, requireState } from '../../local-cluster/cluster-state.ts'
 import { withDirectoryLock } from '../../local-cluster/directory-lock.ts'
 import { startNodes } from '../../local-cluster/launch.ts'
-import { withKafkaTiming } from '../../local-cluster/kafka-timing.ts'
 import { rejectReservedKeys } from '../../local-cluster/node-config.ts'
 import { waitUntilReady } from '../../local-cluster/readiness.ts'
 import { adminUser, appUser } from '../../local-cluster/security-files.ts'
@@ -30,7 +29,7 @@ export async function fixture(flags: FixtureFlags): Promise<number> {
   const createTopics = await topicCreator(flags.topics, flags.timeout)
   // Ctrl-C also reaches the tests, which must be able to close their clients before the nodes stop.
   if (!process.stdin.isTTY) process.on('SIGINT', () => undefined)
-  return withTemporaryCluster('fixture', withKafkaTiming(flags), async (initial) => {
+  return withTemporaryCluster('fixture', flags, async (initial) => {
     for (const path of credentialPaths(initial)) await cp(path, `${path}.initial`)
     if ((await createTopics(initial)) !== exit.ok) return exit.failed
     for (const [name, value] of Object.entries(await clusterVariables(initial))) print(`${name}=${value}`)

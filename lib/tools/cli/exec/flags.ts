@@ -1,26 +1,12 @@
 /** Declares the arguments and flags of `samsa exec`, and their parsed types. */
 import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
-import { kafkaTimingOption } from '../../local-cluster/kafka-timing.ts'
-import { configEntry } from '../shared/config-units.ts'
 import { integer } from '../../common/values.ts'
-import { seconds, variableNames } from '../shared/parsers.ts'
-import { advertiseOption, hostOption } from '../shared/address-flags.ts'
-
-/** Declares a command with the options of a temporary cluster. */
-const declareTemporary = (program: CliCommand, name: string) =>
-  program
-    .command(name)
-    .option('--nodes <count>', 'number of nodes (default: 1)', integer(1, 99))
-    .option('--topics <file>', 'create these topics first, as "samsa topic apply FILE" does')
-    .option('--set <key=value>', 'Kafka broker config to set on every node; can be repeated', configEntry)
-    .option(...kafkaTimingOption)
-    .option(...hostOption)
-    .option(...advertiseOption)
-    .option('--secure', 'enable TLS and authentication; the credentials are in KAFKA_SASL_USERNAME and other variables')
-    .option('--timeout <seconds>', 'how long to wait until all nodes are ready', seconds, 60)
+import { variableNames } from '../shared/parsers.ts'
 
 export const declareFixture = (program: CliCommand) =>
-  declareTemporary(program, 'fixture')
+  program
+    .command('fixture')
+    .temporaryOptions(1)
     .summary('run a temporary cluster for a test fixture')
     .description('run a temporary cluster until standard input is closed, for the fixture of a test framework')
     .note(
@@ -31,7 +17,9 @@ export const declareFixture = (program: CliCommand) =>
 export type FixtureFlags = FlagsOf<typeof declareFixture>
 
 export const declareExec = (program: CliCommand) =>
-  declareTemporary(program, 'exec')
+  program
+    .command('exec')
+    .temporaryOptions(1)
     .summary('run tests against a temporary cluster')
     .description('run a command, such as a test suite, against a temporary cluster that is deleted afterwards')
     .argument('<command...>', 'the command with its arguments, after "--"')

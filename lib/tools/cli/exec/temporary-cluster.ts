@@ -8,24 +8,19 @@ import { type ClusterState, readState } from '../../local-cluster/cluster-state.
 import { separateOn } from '../up/copied-cluster.ts'
 import { withDirectoryLock } from '../../local-cluster/directory-lock.ts'
 import { killNode, startNodes } from '../../local-cluster/launch.ts'
-import { newCluster, settingsOf } from '../up/new-cluster.ts'
+import { type ClusterFlags, newCluster, settingsOf } from '../up/new-cluster.ts'
 import { onOtherPorts, withHttpPorts } from '../../local-cluster/node-ports.ts'
 import { testSettings, validateConfigs } from '../../local-cluster/node-config.ts'
 import { tryListen } from '../../local-cluster/port-search.ts'
 import { advertisedName, checkAddresses, withAdvertisedPorts } from '../../local-cluster/advertised-listeners.ts'
 import { portsOf } from '../../local-cluster/port-reservations.ts'
+import { withRacks } from '../../local-cluster/racks.ts'
 import { watchCluster } from './watchdog.ts'
 
 /** Options of the temporary cluster. */
-export interface TemporaryClusterFlags {
-  readonly nodes?: number
-  readonly controllers?: number
+export interface TemporaryClusterFlags extends Omit<ClusterFlags, 'dir' | 'port'> {
   /** The name of a saved cluster. */
   readonly from?: string
-  readonly set?: readonly (readonly [string, string])[]
-  readonly secure?: true
-  readonly host?: string
-  readonly advertise?: string
   /** The startup timeout in seconds. */
   readonly timeout: number
 }
@@ -42,7 +37,7 @@ export async function startTemporaryCluster(dir: string, flags: TemporaryCluster
   for (let start = 1; ; start++) {
     const planned =
       flags.from === undefined ? await emptyCluster(dir, flags) : await copyOfSaved(flags.from, dir, flags)
-    if (flags.set !== undefined) await validateConfigs(planned)
+    if ((flags.set ?? flags.racks) !== undefined) await validateConfigs(planned)
     if (planned.secure === true)
       await (await import('../../local-cluster/prepare-security.ts')).prepareSecurity(planned)
     const ids = planned.nodes.map(({ id }) => id)
@@ -63,19 +58,23 @@ export async function startTemporaryCluster(dir: string, flags: TemporaryCluster
   }
 }
 
-/** Calls `use` with a new cluster, which is removed afterwards, even if this process is killed. */
+/**
+ * Calls `use` with a new cluster, which is removed afterwards, even if this process is killed. After a call of `keep`,
+ * its nodes are stopped, but its directory remains.
+ */
 export async function withTemporaryCluster<T>(
   name: string,
   flags: TemporaryClusterFlags,
-  use: (state: ClusterState) => Promise<T>,
+  use: (state: ClusterState, keep: () => void) => Promise<T>,
 ): Promise<T> {
   const dir = await mkdtemp(join(tmpdir(), `samsa-${name}-`))
   const dismissWatchdog = watchCluster(dir)
+  let isKept = false
   try {
-    return await use(await startTemporaryCluster(dir, flags))
+    return await use(await startTemporaryCluster(dir, flags), () => (isKept = true))
   } finally {
     await killNodes(dir)
-    await rm(dir, removal)
+    if (!isKept) await rm(dir, removal)
     dismissWatchdog()
   }
 }
@@ -90,20 +89,9 @@ export async function topicCreator(
   return ({ dir }) => apply(dir, timeout)
 }
 
-function emptyCluster(
-  dir: string,
-  { nodes = 1, controllers, set = [], secure, host, advertise }: TemporaryClusterFlags,
-): Promise<ClusterState> {
-  return newCluster(dir, {
-    dir,
-    nodes,
-    host,
-    advertise,
-    port: 0,
-    set: [...testSettings, ...set],
-    ...(controllers !== undefined && { controllers }),
-    ...(secure && { secure }),
-  })
+async function emptyCluster(dir: string, flags: TemporaryClusterFlags): Promise<ClusterState> {
+  const state = await newCluster(dir, { ...flags, dir, nodes: flags.nodes ?? flags.racks?.length ?? 1, port: 0 })
+  return { ...state, settings: [...settingsOf({ set: testSettings }), ...state.settings] }
 }
 
 async function copyOfSaved(name: string, dir: string, flags: TemporaryClusterFlags): Promise<ClusterState> {
@@ -113,9 +101,14 @@ async function copyOfSaved(name: string, dir: string, flags: TemporaryClusterFla
     throw usageFailure(`"${name}" has ${copy.nodes.length} nodes, not ${flags.nodes}.`, 'Omit --nodes.')
   if (flags.secure === true && copy.secure !== true)
     throw usageFailure(`"${name}" was created without --secure.`, 'Omit --secure.')
-  const settings = [settingsOf({ dir, set: testSettings }), copy.settings, settingsOf({ dir, ...flags })].flat()
+  const settings = [settingsOf({ set: testSettings }), copy.settings, settingsOf(flags)].flat()
   const [host, advertise] = [flags.host ?? copy.host, advertisedName(flags.advertise, copy.advertise)]
-  return separateOn(await onOtherPorts(dir, copy.nodes, 0), { ...copy, settings, host, advertise })
+  return separateOn(withRacks(await onOtherPorts(dir, copy.nodes, 0), flags.racks), {
+    ...copy,
+    settings,
+    host,
+    advertise,
+  })
 }
 
 /** Whether another process is using a port of these stopped nodes. */

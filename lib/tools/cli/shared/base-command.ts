@@ -5,6 +5,11 @@ import { Command, type CommandOptions, Option as PlainOption } from 'commander'
 import { exit, exitCodeHelp } from '../../common/failure.ts'
 import { CliHelp, paragraph } from './help.ts'
 import { defaultDir, newClusterDir, statePath } from '../../local-cluster/cluster-files.ts'
+import { kafkaTimingOption } from '../../local-cluster/kafka-timing.ts'
+import { racksOption } from '../../local-cluster/racks.ts'
+import { configEntry } from './config-units.ts'
+import { advertiseOption, hostOption } from './address-flags.ts'
+import { integer } from '../../common/values.ts'
 import { seconds } from './parsers.ts'
 import type { ComputedFlags } from '../target/resolve.ts'
 import { setClosedOutputRule } from './closed-output.ts'
@@ -60,6 +65,8 @@ export interface CliCommand<Args extends readonly unknown[] = [], Flags = object
   dryRunOption(help?: string): CliCommand<Args, Flags & { readonly dryRun?: true }>
   /** Adds `--dir` and the output options. Without `defaultValue`, the directory is searched for at run time. */
   dirOptions(defaultValue?: string): CliCommand<Args, Flags & DirFlags>
+  /** Adds the options of a temporary cluster. `nodes` is the default number of nodes that the help shows. */
+  temporaryOptions(nodes: number): CliCommand<Args, Flags & TemporaryFlags>
   /** Adds paragraphs below the help. */
   note(...paragraphs: readonly string[]): this
   /** Ends the help with examples and the exit codes. */
@@ -120,6 +127,21 @@ const dirOptions = (command: CliCommand, defaultValue?: string) =>
     .option('--json', 'print JSON')
     .option('--verbose', 'on failure, show details')
 
+const temporaryOptions = (command: CliCommand, nodes: number) =>
+  command
+    .option('--nodes <count>', `number of nodes (default: ${nodes}, and at least one for each rack)`, integer(1, 99))
+    .option(...racksOption)
+    .option('--topics <file>', 'create these topics first, as "samsa topic apply FILE" does')
+    .option('--set <key=value>', 'Kafka broker config to set on every node; can be repeated', configEntry)
+    .option(...kafkaTimingOption)
+    .option(...hostOption)
+    .option(...advertiseOption)
+    .option('--secure', 'enable TLS and authentication; the credentials are in KAFKA_SASL_USERNAME and other variables')
+    .option('--timeout <seconds>', 'how long to wait until all nodes are ready', seconds, 60)
+
+/** Flags of commands that start a temporary cluster. */
+export type TemporaryFlags = FlagsOf<typeof temporaryOptions>
+
 /** Flags of commands that talk to a cluster. */
 export type ClientFlags = FlagsOf<typeof clientOptions> & ComputedFlags
 
@@ -143,6 +165,11 @@ export class SamsaCommand extends Command {
 
   dirOptions(defaultValue?: string): this {
     dirOptions(this.declared, defaultValue)
+    return this
+  }
+
+  temporaryOptions(nodes: number): this {
+    temporaryOptions(this.declared, nodes)
     return this
   }
 
@@ -203,8 +230,8 @@ export class SamsaCommand extends Command {
   }
 }
 
-/** The commands that call `withCheckedTarget` themselves, because they first add to their flags. */
-const checkingOwnTarget = ['status', 'connect run']
+/** The commands that call `withCheckedTarget` themselves, because they first add to or choose from their flags. */
+const checkingOwnTarget = ['status', 'connect run', 'chaos run']
 
 /** Returns the name of a command with the names of its parents, such as `topic delete`. */
 export function fullName(command: Command): string {

@@ -7,6 +7,7 @@ import { type DurabilityLevel, durabilityLevel } from '../../local-cluster/durab
 import { nodesIgnoringAcls } from './ignored-acls.ts'
 import { type LackingTopic, lackingTopics } from '../../local-cluster/internal-topics.ts'
 import { certificateDays } from '../../local-cluster/security-files.ts'
+import { hasKafkaTiming } from '../../local-cluster/kafka-timing.ts'
 import { findProcesses } from '../../local-cluster/processes.ts'
 import { clientOf, queryNodes } from '../../local-cluster/node-client.ts'
 import { acceptsConnections } from '../../local-cluster/readiness.ts'
@@ -25,6 +26,8 @@ type Condition = 'running' | 'unresponsive' | 'paused' | 'stopped' | 'dead'
 /** A node, as `samsa status --json` prints it. null means unknown. */
 export interface NodeView extends NodeEntry, NodeDuties {
   readonly state: Condition
+  /** Null if the node has no rack. */
+  readonly rack: string | null
   readonly uptimeMs: number | null
   readonly residentBytes: number | null
   /** Null for a dedicated controller. */
@@ -42,6 +45,7 @@ export interface ClusterView extends SharedView {
   readonly dir: string
   readonly clusterId: string
   readonly durability: DurabilityLevel | null
+  readonly kafkaTiming: boolean
   /** Internal topics with too few replicas. */
   readonly lackingTopics: readonly LackingTopic[] | null
   /** Nodes that do not enforce the cluster's ACLs. */
@@ -82,6 +86,7 @@ async function viewOf(state: ClusterState, observation: Observation, timeoutMs: 
   const nodes = observed.map(async ({ node, facts }): Promise<NodeView> => ({
     ...toNodeEntry(node),
     state: await conditionOf(node, facts),
+    rack: facts.rack ?? node.rack ?? null,
     uptimeMs: !processes.has(node.id) || node.startedAt === null ? null : Date.now() - node.startedAt,
     residentBytes: processes.get(node.id)?.residentBytes ?? null,
     fenced: facts.fenced,
@@ -96,6 +101,7 @@ async function viewOf(state: ClusterState, observation: Observation, timeoutMs: 
     clusterId: state.clusterId,
     ...sharedView(observation),
     durability,
+    kafkaTiming: hasKafkaTiming(state.settings),
     lackingTopics: lacking,
     ignoringAcls,
     outdatedNodes: outdatedNodes(state.nodes.filter(({ id }) => processes.has(id))),

@@ -25,6 +25,7 @@ import { isSlowness, type Problem } from '../../../common/health/problem.ts'
 import { describeFullDisks } from '../../../common/health/node-conditions.ts'
 import { advertisedAddresses } from '../../local-cluster/node-config.ts'
 import { requireAdminAccess } from '../../local-cluster/rejected-admin.ts'
+import { visible } from '../../common/visible-text.ts'
 import { scrubNotes } from './scrub-notes.ts'
 
 /** Shows every node. The exit code is 3 if a node or the quorum is down, and 1 if a node is slow or impaired. */
@@ -65,15 +66,17 @@ function show(view: ClusterView, container: string | undefined, { wide }: Status
   }
   for (const line of outageLines(view.health)) print(line)
   if (durability !== null) print(`Durability: ${durabilityLine(durability)}`)
+  if (view.kafkaTiming) print('Timing: failed nodes are detected as late as in Kafka (--kafka-timing)')
   for (const warning of outdatedWarnings(view.outdatedNodes, dir)) print(styled(warning, 'yellow'))
   for (const warning of warningsOf(view)) print(warning)
   for (const line of warningLines(view.health, dirFlag(dir))) print(line)
   print('')
+  const hasRacks = nodes.some(({ rack }) => rack !== null)
   print(
     fittingTable(
       spareColumns,
-      columns,
-      nodes.map((node) => row(node, view)),
+      [...columns, ...(hasRacks ? ['RACK'] : [])],
+      nodes.map((node) => [...row(node, view), ...(hasRacks ? [visible(node.rack ?? '-')] : [])]),
       wide === true ? Infinity : terminalWidth(),
     ),
   )

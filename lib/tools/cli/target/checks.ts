@@ -70,7 +70,7 @@ export function rejectIfReadOnly({ profile }: Target, effect: Effect): void {
 }
 
 /** Repeats the flags that have selected the cluster. Variables and defaults also apply to the user's next command. */
-function selectionFlags({ source }: Target, flags: CheckedFlags): string {
+export function selectionFlags({ source }: Target, flags: CheckedFlags): string {
   const values = {
     bootstrap: flags.bootstrap ?? flags.bootstrapServer,
     profile: flags.profile,

@@ -7,13 +7,15 @@ import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { planAdditions } from '../../local-cluster/cluster-layout.ts'
 import { bootstrapText, type ClusterState, type NodeState } from '../../local-cluster/cluster-state.ts'
 import { isLoopback } from '../../local-cluster/host-listeners.ts'
+import { hasKafkaTiming, withoutKafkaTiming } from '../../local-cluster/kafka-timing.ts'
+import { withRacks } from '../../local-cluster/racks.ts'
 import { planOf, withPorts } from '../../local-cluster/node-ports.ts'
 import { defaultPort, findFreePorts, PortSearch } from '../../local-cluster/port-search.ts'
 import { say } from '../shared/output.ts'
 import { settingsOf } from './new-cluster.ts'
 import { advertisedName } from '../../local-cluster/advertised-listeners.ts'
 
-/** Applies --nodes, --port and --set to an existing cluster. Ports can only change while no node is running. */
+/** Applies the flags to an existing cluster. Ports can only change while no node is running. */
 export async function changedCluster(
   existing: ClusterState,
   running: ReadonlySet<number>,
@@ -37,20 +39,24 @@ export async function changedCluster(
   const [before = 0, after = 0] = [existing.nodes, nodes].map(
     (layout) => layout.find(({ port }) => port !== null)?.port ?? 0,
   )
-  const settings =
+  const earlier = withoutKafkaTiming(existing.settings)
+  const own =
     flags.set === undefined
-      ? existing.settings.map((setting) =>
-          setting.startsWith('advertised.') ? movePort(setting, before, after) : setting,
-        )
-      : settingsOf(flags)
-  reportDroppedSettings(existing.settings, settings)
+      ? earlier.map((setting) => (setting.startsWith('advertised.') ? movePort(setting, before, after) : setting))
+      : settingsOf({ set: flags.set })
+  reportDroppedSettings(earlier, own)
+  const settings = [...settingsOf({ kafkaTiming: flags.kafkaTiming ?? hasKafkaTiming(existing.settings) }), ...own]
+  nodes = withRacks(nodes, flags.racks)
+  if (nodes.some(({ id, rack }, index) => running.has(id) && rack !== existing.nodes[index]?.rack))
+    throw runningFailure('with other racks', flags)
   const advertise = advertisedName(flags.advertise, existing.advertise)
   return { ...existing, nodes, settings, advertise, host: flags.host ?? existing.host, bootstrap: bootstrapText(nodes) }
 }
 
+const keyOf = (setting: string): string => setting.slice(0, setting.indexOf('='))
+
 /** Reports the settings of earlier starts that are dropped, because `--set` replaces all of them. */
 function reportDroppedSettings(before: readonly string[], after: readonly string[]): void {
-  const keyOf = (setting: string): string => setting.slice(0, setting.indexOf('='))
   const keys = after.map(keyOf)
   const dropped = before.filter((setting) => !keys.includes(keyOf(setting)))
   if (dropped.length > 0) say(`--set replaces all earlier settings, so these no longer apply: ${dropped.join(', ')}.`)
@@ -91,28 +97,25 @@ function rejectConflictingFlags(state: ClusterState, isRunning: boolean, flags: 
     throw new Failure(exit.conflict, `the cluster in ${flags.dir} was created without --secure.`, { advice })
   if (!isRunning) return
   const port = state.nodes[0]?.port
-  const stopFirst = `Run "samsa down${dirFlag(flags.dir)}" first.`
   if (flags.port !== undefined && flags.port !== 0 && flags.port !== port)
-    throw new Failure(
-      exit.conflict,
-      `the cluster in ${flags.dir} is already running on port ${port}, not ${flags.port}.`,
-      { advice: stopFirst },
-    )
+    throw runningFailure(`on port ${port}, not ${flags.port}`, flags)
   if (flags.host !== undefined && flags.host !== state.host && !(isLoopback(flags.host) && state.host === undefined))
-    throw new Failure(
-      exit.conflict,
-      `the cluster in ${flags.dir} is already running ${state.host === undefined ? 'on loopback only' : `with --host ${state.host}`}.`,
-      { advice: stopFirst },
+    throw runningFailure(state.host === undefined ? 'on loopback only' : `with --host ${state.host}`, flags)
+  if (advertisedName(flags.advertise, state.advertise) !== state.advertise)
+    throw runningFailure(
+      state.advertise === undefined ? 'without --advertise' : `with --advertise ${state.advertise}`,
+      flags,
     )
-  if (advertisedName(flags.advertise, state.advertise) !== state.advertise) {
-    const how = state.advertise === undefined ? 'without --advertise' : `with --advertise ${state.advertise}`
-    throw new Failure(exit.conflict, `the cluster in ${flags.dir} is already running ${how}.`, { advice: stopFirst })
-  }
-  const different = settingsOf(flags).find((setting) => !state.settings.includes(setting))
-  if (different !== undefined)
-    throw new Failure(exit.conflict, `the cluster in ${flags.dir} is already running without ${different}.`, {
-      advice: stopFirst,
-    })
+  if (flags.kafkaTiming === false && hasKafkaTiming(state.settings)) throw runningFailure('with --kafka-timing', flags)
+  const effective = new Map(settingsOf(flags).map((setting) => [keyOf(setting), setting]))
+  const different = [...effective.values()].find((setting) => !state.settings.includes(setting))
+  if (different !== undefined) throw runningFailure(`without ${different}`, flags)
+}
+
+function runningFailure(how: string, { dir }: UpFlags): Failure {
+  return new Failure(exit.conflict, `the cluster in ${dir} is already running ${how}.`, {
+    advice: `Run "samsa down${dirFlag(dir)}" first.`,
+  })
 }
 
 /** Throws Failure if `--from` would overwrite an existing cluster. */

@@ -1,6 +1,7 @@
 /** Declares the arguments and flags of `samsa up`, and their parsed types. */
 import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
 import { kafkaTimingOption } from '../../local-cluster/kafka-timing.ts'
+import { racksOption } from '../../local-cluster/racks.ts'
 import { configEntry } from '../shared/config-units.ts'
 import { newClusterDir } from '../../local-cluster/cluster-files.ts'
 import { integer } from '../../common/values.ts'
@@ -32,7 +33,9 @@ export const declareUp = (program: CliCommand) =>
     .option('--secure', 'enable TLS and authentication, with the users "admin" for samsa and "app" for applications')
     .option('--reset-admin', 'give the user "admin" of a stopped secure cluster a new password, without the old one')
     .option('--set <key=value>', 'Kafka broker config to set on every node; can be repeated', configEntry)
+    .option(...racksOption)
     .option(...kafkaTimingOption)
+    .option('--no-kafka-timing', "return to Samsa's own timing")
     .option('--topics <file>', 'create and change topics as "samsa topic apply FILE" does, when the nodes are ready')
     .option('--from <name>', 'start a copy of a cluster saved with "samsa save"')
     .option('--timeout <seconds>', 'how long to wait until all nodes are ready', seconds, 30)
@@ -54,6 +57,7 @@ export const declareUp = (program: CliCommand) =>
       'samsa up --secure --host 192.168.1.20',
       'samsa up --advertise host.docker.internal',
       'samsa up --nodes 3 --controllers 3',
+      'samsa up --nodes 6 --racks a,b,c',
     )
 
 export type UpFlags = FlagsOf<typeof declareUp>

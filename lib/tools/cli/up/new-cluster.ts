@@ -3,6 +3,8 @@ import { systemRandom } from '../../../common/system-deps.ts'
 import { planCluster } from '../../local-cluster/cluster-layout.ts'
 import { bootstrapText, type ClusterState, type LaidOutCluster } from '../../local-cluster/cluster-state.ts'
 import { folderIdentity } from '../../local-cluster/folder-identity.ts'
+import { kafkaTimingSettings } from '../../local-cluster/kafka-timing.ts'
+import { withRacks } from '../../local-cluster/racks.ts'
 import { withPorts } from '../../local-cluster/node-ports.ts'
 import { defaultPort, findFreePorts, PortSearch } from '../../local-cluster/port-search.ts'
 import { say } from '../shared/output.ts'
@@ -19,12 +21,14 @@ export interface ClusterFlags {
   readonly host?: string | undefined
   readonly advertise?: string | undefined
   readonly secure?: true
+  readonly racks?: readonly string[] | undefined
+  readonly kafkaTiming?: boolean | undefined
   readonly set?: readonly (readonly [string, string])[]
 }
 
-/** Converts `--set` to the KEY=VALUE strings that the cluster state stores. */
-export function settingsOf(flags: ClusterFlags): readonly string[] {
-  return (flags.set ?? []).map(([key, value]) => `${key}=${value}`)
+/** Converts `--kafka-timing` and `--set` to the KEY=VALUE strings that the cluster state stores. */
+export function settingsOf({ kafkaTiming, set = [] }: Pick<ClusterFlags, 'kafkaTiming' | 'set'>): readonly string[] {
+  return [...(kafkaTiming === true ? kafkaTimingSettings : []), ...set.map((entry) => entry.join('='))]
 }
 
 /** Creates the state of a new cluster in `dir`, an absolute path, without starting it. */
@@ -35,7 +39,7 @@ export async function newCluster(dir: string, flags: ClusterFlags): Promise<Clus
 /** Plans a new cluster. Unlike `newCluster`, it does not require the directory to exist. */
 export async function layOut(dir: string, flags: ClusterFlags): Promise<LaidOutCluster> {
   const search = new PortSearch()
-  const plan = planCluster(flags.nodes ?? defaultNodes, flags.controllers)
+  const plan = planCluster(flags.nodes ?? Math.max(defaultNodes, flags.racks?.length ?? 0), flags.controllers)
   const brokers = plan.filter(({ roles }) => roles.includes('broker')).length
   const nodes = await withPorts(dir, plan, flags.port ?? (await portsNearDefault(brokers)), search)
   return {
@@ -47,7 +51,7 @@ export async function layOut(dir: string, flags: ClusterFlags): Promise<LaidOutC
     host: flags.host,
     advertise: advertisedName(flags.advertise),
     ...(flags.secure === true ? { secure: true } : {}),
-    nodes,
+    nodes: withRacks(nodes, flags.racks),
   }
 }
 

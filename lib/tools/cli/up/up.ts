@@ -35,13 +35,11 @@ import { exitWithSignal } from '../../../platform/signals.ts'
 import { printInterrupted, printNextSteps, showCluster } from './format.ts'
 import { discardFailedSettings, type Start } from './failed-settings.ts'
 import { reportParentCluster, reportRunningNodes, reportOtherTarget, reportUnboundAddress } from './surroundings.ts'
-import { withKafkaTiming } from '../../local-cluster/kafka-timing.ts'
 import { flushPath } from '../../../platform/durable-files.ts'
 import { rememberLocalCluster } from '../target/local-folders.ts'
 
 /** Starts the nodes that are not running, waits until all are ready, and shows the cluster. */
-export async function up(given: UpFlags): Promise<number> {
-  const flags = withKafkaTiming(given)
+export async function up(flags: UpFlags): Promise<number> {
   if (flags.controllers !== undefined && flags.controllers % 2 === 0) {
     throw usageFailure(
       `${flags.controllers} controllers tolerate no more failures than ${flags.controllers - 1}.`,
@@ -137,7 +135,7 @@ async function startDownNodes(dir: string, flags: UpFlags): Promise<Launch> {
   for (const id of flags.only ?? []) requireNode(planned, id)
   if (flags.resetAdmin === true && existing?.secure !== true)
     throw usageFailure('--reset-admin needs a cluster that was created with "samsa up --secure".')
-  if (flags.set !== undefined) await validateConfigs(planned)
+  if ((flags.set ?? flags.racks ?? flags.kafkaTiming) !== undefined) await validateConfigs(planned)
   if (previous === undefined) await writeGitignore(dir)
   const state = planned.secure === true ? await withCredentials(planned, running, flags) : planned
   const down = state.nodes

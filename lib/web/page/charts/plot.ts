@@ -6,19 +6,25 @@ import { time } from '../parts/text.ts'
 const height = 148
 /** The room above the lines for the labels of the markers. */
 const labelPixels = 18
-const tickSteps = [10, 15, 30, 60, 120, 180, 300].map((seconds) => seconds * 1000)
+const clockAxis = { format: time, steps: [10, 15, 30, 60, 120, 180, 300] }
 
 /** The settings of a plot. `current` is called for each drawing, so its results may change. */
 export interface PlotSettings {
   readonly lines: number
   readonly formatAxis: (value: number) => string
+  /** The labels of the times, and the possible seconds between them. By default, they show the time of day. */
+  readonly timeAxis?: { readonly format: (at: number) => string; readonly steps: readonly number[] }
+  /** The width of the axis of the values. */
+  readonly axisPixels?: number
   readonly current: () => { readonly range: readonly [number, number]; readonly marks: readonly Mark[] }
   /** Called with the index of the point under the pointer, or with undefined when the pointer leaves. */
   readonly onHover: (index: number | undefined) => void
 }
 
 /** Creates a plot that fills the width of `host`. The caller must call `close`. */
-export function createPlot(host: HTMLElement, { lines, formatAxis, current, onHover }: PlotSettings) {
+export function createPlot(host: HTMLElement, settings: PlotSettings) {
+  const { lines, formatAxis, current, onHover, timeAxis = clockAxis, axisPixels = 52 } = settings
+  const incrs = timeAxis.steps.map((seconds) => seconds * 1000)
   const color = (name: string) => () => colorOf(host, name)
   const axis = { stroke: color('quiet'), font: `11px ${getComputedStyle(host).fontFamily}`, ticks: { show: false } }
   const series = Array.from({ length: lines }, (_, index): uPlot.Series => ({
@@ -38,10 +44,10 @@ export function createPlot(host: HTMLElement, { lines, formatAxis, current, onHo
       y: { range: (_, __, max) => [0, uPlot.rangeNum(0, Math.max(max ?? 0, 1), 0.1, true)[1]] },
     },
     axes: [
-      { ...axis, size: 24, space: 70, incrs: tickSteps, grid: { show: false }, values: (_, ticks) => ticks.map(time) },
+      { ...axis, size: 24, space: 70, incrs, grid: { show: false }, values: (_, ticks) => ticks.map(timeAxis.format) },
       {
         ...axis,
-        size: 52,
+        size: axisPixels,
         space: 28,
         grid: { stroke: color('line'), width: 1 },
         values: (_, ticks) => ticks.map(formatAxis),

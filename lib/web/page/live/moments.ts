@@ -4,10 +4,9 @@
  */
 import { type TimelineEntry, timelineEntry } from '../../../client/events/event-text.ts'
 import { faultText } from '../../../common/fault-text.ts'
-import type { EventBody, PartitionRoles, SharedChange } from '../../../common/metadata-events.ts'
+import { type EventBody, observedRoles, type SharedChange } from '../../../common/metadata-events.ts'
 import type { ClusterEvent, ClusterEventKind } from '../../../common/traffic.ts'
 import type { PartitionHistory } from '../../http/api/topics.ts'
-import type { PartitionMetrics } from '../../http/live/partition-metrics.ts'
 import { partitionName, type Picture } from './picture.ts'
 
 /** An entry in the timeline. */
@@ -90,11 +89,7 @@ function partitionEvents(before: Picture, after: Picture): readonly EventBody[] 
     const then = before.partitions.get(name) ?? now
     if (now.leader === then.leader && now.isr.toSorted().join() === then.isr.toSorted().join()) return []
     const topics = [{ topic: now.topic, topicId: '', partitions: [[now.partition, now.leaderEpoch, -1] as const] }]
-    return [{ before: rolesOf(then), after: rolesOf(now), election: null, topics }]
+    return [{ before: observedRoles(then), after: observedRoles(now), election: null, topics }]
   })
   return changes.length === 0 ? [] : [{ kind: 'leader', reason: null, because: null, fencing: null, changes }]
-}
-
-function rolesOf({ leader, replicas, isr }: PartitionMetrics): PartitionRoles {
-  return { leader, replicas, isr, elr: [], lastKnownElr: [], addingReplicas: [], removingReplicas: [] }
 }

@@ -48,7 +48,7 @@ t.test('the scenario of the README has its verdict', async (t) => {
   assertMatch(t, await shell(command), {
     code: 0,
     stdout: new RegExp(
-      `^0 anomalies in .* 1 fault, .*\n${settings}$[^]*^PASSED  1 of 1 fault had an effect: \\d+ leader changes?, [1-9]`,
+      `^0 anomalies in .* 1 fault, .*\nCluster: local, 3 nodes\n${settings}$[^]*^PASSED  1 of 1 fault had an effect: \\d+ leader changes?, [1-9]`,
       'm',
     ),
   })
