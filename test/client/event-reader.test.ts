@@ -6,15 +6,16 @@ import { range } from '../support/range.ts'
 /** Each broker has one event for each offset, and a request takes a second. The reader starts on the first broker. */
 function follower(from, brokers) {
   let now = 0
-  const connections = brokers.map(({ endOffset, hasController = true }, id) => ({
+  const connections = brokers.map((broker, id) => ({
     address: `host:${id}`,
     async request(_, { fromOffset }) {
+      const { endOffset, hasController = true, timestamp = 1 } = broker
       now += 1000
       const events = Buffer.from(
         JSON.stringify(
           range(endOffset)
             .slice(fromOffset)
-            .map((offset) => ({ offset })),
+            .map((offset) => ({ offset, timestamp })),
         ),
       )
       const nextOffset = Math.max(fromOffset, endOffset)
@@ -30,9 +31,9 @@ function follower(from, brokers) {
   return new EventReader(cluster, { from, since: -1, wantsRecords: false }).follow()
 }
 
-async function offsetsOf(pages) {
+async function offsetsOf(pages, count = 10) {
   const offsets = []
-  for (const _ of range(10)) offsets.push(...(await pages.next()).value.events.map(({ offset }) => offset))
+  for (const _ of range(count)) offsets.push(...(await pages.next()).value.events.map(({ offset }) => offset))
   return offsets
 }
 
@@ -49,4 +50,23 @@ t.test('fails if all current brokers end before its position, but waits for thos
   const error = await offsetsOf(follower(5, [{ endOffset: 3 }, { endOffset: 3 }])).catch((thrown) => thrown)
   t.type(error, ReplacedClusterError)
   t.strictSame(await offsetsOf(follower(5, [{ endOffset: 3, hasController: false }])), [])
+})
+
+t.test('a short lag is forgotten', async (t) => {
+  const broker = { endOffset: 3 }
+  const pages = follower(5, [broker])
+  await offsetsOf(pages, 2)
+  broker.endOffset = 6
+  t.strictSame(await offsetsOf(pages), [5])
+})
+
+t.test('fails if the next broker has another entry at the offset of the last event', async (t) => {
+  for (const timestamp of [1, 2]) {
+    const brokers = [{ endOffset: 5 }, { endOffset: 7, timestamp }]
+    const pages = follower(0, brokers)
+    await offsetsOf(pages, 1)
+    brokers[0].hasController = false
+    const result = await offsetsOf(pages).catch((error) => error instanceof ReplacedClusterError)
+    t.strictSame(result, timestamp === 1 ? [5, 6] : true)
+  }
 })

@@ -30,7 +30,12 @@ t.test('a test cluster injects each fault with its direction', async (t) => {
     const faults = []
     const node = (id) => [id, { quorum: { epoch: id }, faults: { inject: ([fault]) => faults.push({ id, ...fault }) } }]
     const nodes = { ids: [1, 2, 3], running: new Map([1, 2, 3].map(node)), faultRoles: new Map() }
-    await act({ ...nodes, isVoter: () => true, stateOf: () => 'running' }, action, target, options)
+    await act(
+      { ...nodes, isVoter: () => true, rackOf: () => undefined, stateOf: () => 'running' },
+      action,
+      target,
+      options,
+    )
     return faults
   }
   for (const kind of faultsIn('command', 'testCluster').filter((name) => 'fault' in faultTable[name]))

@@ -4,7 +4,7 @@
  */
 import { formatAddress } from '../../common/address.ts'
 import type { Millis, Offset, Timestamp } from '../../common/ids.ts'
-import type { MetadataEvent } from '../../common/metadata-events.ts'
+import type { LogPosition, MetadataEvent } from '../../common/metadata-events.ts'
 import { describeEvents } from '../../protocol/schemas/10052-describe-events.ts'
 import type { Cluster } from '../cluster.ts'
 import { checkCode, ClientError, shouldRetry } from '../errors.ts'
@@ -45,6 +45,8 @@ export class EventReader {
   #clusterId: string | undefined
   #connection: Connection | undefined
   #behindSince: Millis | undefined
+  /** The last event that was read, and the connection whose broker is known to have that same event. */
+  #last: (LogPosition & { readonly connection: Connection }) | undefined
 
   constructor(cluster: Cluster, query: EventQuery) {
     this.#cluster = cluster
@@ -98,6 +100,9 @@ export class EventReader {
     this.#connection = best?.connection
     if (best === undefined) throw failure
     this.#rejectShorterLog(best.page)
+    await this.#rejectOtherLog(best.connection, best.page, timeoutMs)
+    const last = best.page.events.findLast(({ kind }) => kind !== 'gap')
+    if (last !== undefined) this.#last = { offset: last.offset, timestamp: last.timestamp, connection: best.connection }
     this.#next = best.page.nextOffset
     return best.page
   }
@@ -110,6 +115,20 @@ export class EventReader {
       throw new ReplacedClusterError(shorterLogText(endOffset, this.#next))
   }
 
+  /** A restored log may have grown again, so the last event is compared once on each new connection. */
+  async #rejectOtherLog(connection: Connection, { endOffset }: EventPage, timeoutMs: Millis): Promise<void> {
+    const last = this.#last
+    if (last === undefined || last.connection === connection || endOffset <= last.offset) return
+    const { events } = await this.#request(connection, 0, timeoutMs, last.offset)
+    if (
+      events.some(
+        ({ kind, offset, timestamp }) => kind !== 'gap' && offset === last.offset && timestamp !== last.timestamp,
+      )
+    )
+      throw new ReplacedClusterError(`The metadata log now has another entry at offset ${last.offset}. ${restoredText}`)
+    this.#last = { ...last, connection }
+  }
+
   async *#candidates(): AsyncGenerator<() => Promise<Connection>> {
     const first = this.#connection ?? (await this.#cluster.anyBroker())
     yield async () => first
@@ -118,9 +137,14 @@ export class EventReader {
       if (formatAddress(broker) !== first.address) yield () => this.#cluster.broker(broker.id)
   }
 
-  async #request(connection: Connection, maxWaitMs: Millis, timeoutMs: Millis): Promise<EventPage> {
+  async #request(
+    connection: Connection,
+    maxWaitMs: Millis,
+    timeoutMs: Millis,
+    fromOffset = this.#next,
+  ): Promise<EventPage> {
     const { since: sinceMs, wantsRecords } = this.#query
-    const request = { fromOffset: this.#next, sinceMs, maxWaitMs, wantsRecords }
+    const request = { fromOffset, sinceMs, maxWaitMs, wantsRecords }
     const response = await connection.request(describeEvents, request, { timeoutMs, unadvertised: true })
     checkCode(response.errorCode, connection.address, response.errorMessage)
     this.#clusterId ??= response.clusterId
@@ -130,9 +154,11 @@ export class EventReader {
   }
 }
 
+const restoredText = 'The cluster may have been restored from a copy.'
+
 /** Describes a position beyond the end of the log. */
 export function shorterLogText(endOffset: Offset, position: Offset): string {
-  return `The metadata log ends at offset ${endOffset}, before offset ${position}. The cluster may have been restored from a copy.`
+  return `The metadata log ends at offset ${endOffset}, before offset ${position}. ${restoredText}`
 }
 
 /** The addresses now belong to another cluster, or to an older copy, whose offsets mean something else. */

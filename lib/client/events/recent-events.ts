@@ -14,7 +14,10 @@ const timeoutMs: Millis = 5000
  * Yields pages until the client is closed. It yields `unsupported` and ends if the brokers provide no events, as those
  * of Apache Kafka. Throws ResponseError and ReplacedClusterError.
  */
-export async function* recentEvents(cluster: Cluster, from: Offset): AsyncGenerator<EventPage | 'unsupported'> {
+export async function* recentEvents(
+  cluster: Cluster,
+  from: Offset,
+): AsyncGenerator<EventPage | 'unsupported', void, void> {
   const since = cluster.deps.clock.now() - recentMs
   const reader = new EventReader(cluster, { from, since, wantsRecords: false })
   const recent = (page: EventPage): EventPage => {

@@ -3,7 +3,7 @@ import { deleteGroups } from '../../client/admin/groups.ts'
 import { describeQuorum } from '../../client/admin/quorum.ts'
 import { deleteTopics } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import { checkCode } from '../../client/errors.ts'
+import { checkCode, isTransient } from '../../client/errors.ts'
 import { type AclOperation, operationCodes } from '../../common/acls.ts'
 import { enumeration } from '../../common/enumeration.ts'
 import { errorName, messageOf } from '../../common/errors.ts'
@@ -61,13 +61,18 @@ const neededOperations: readonly AclOperation[] = ['read', 'write', 'delete']
 /** Throws Failure for a missing permission, which would otherwise look like a failure of the cluster. */
 export async function requireAccess(cluster: Cluster, options: RunOptions): Promise<void> {
   const { topic, workload } = options
-  const allowed = await cluster.retry(timeoutMs, async () => {
-    const connection = await cluster.anyBroker()
-    const request = { topics: [{ name: topic, topicId: zeroUuid }], allowAutoTopicCreation: false }
-    const { topics } = await connection.request(metadata, { ...request, includeTopicAuthorizedOperations: true })
-    checkCode(topics[0]?.errorCode ?? -1, connection.address, null, { topic })
-    return topics[0]?.topicAuthorizedOperations ?? -1
-  })
+  // Kafka's brokers may not know a topic yet when its creation has returned.
+  const allowed = await cluster.retry(
+    timeoutMs,
+    async () => {
+      const connection = await cluster.anyBroker()
+      const request = { topics: [{ name: topic, topicId: zeroUuid }], allowAutoTopicCreation: false }
+      const { topics } = await connection.request(metadata, { ...request, includeTopicAuthorizedOperations: true })
+      checkCode(topics[0]?.errorCode ?? -1, connection.address, null, { topic })
+      return topics[0]?.topicAuthorizedOperations ?? -1
+    },
+    isTransient,
+  )
   // A negative value means that the broker does not report permissions.
   const lacking = neededOperations.filter((name) => allowed >= 0 && (allowed & (1 << operationCodes[name])) === 0)
   const missing = [

@@ -12,11 +12,14 @@ import { silentLogger } from '../process/logger.ts'
 export async function* storedEvents(
   store: MetadataStore,
   query: { readonly from: Offset; readonly since: Timestamp; readonly wantsRecords: boolean },
+  warn: (message: string) => void,
 ): AsyncGenerator<EventRange> {
   const { from, since, wantsRecords } = query
   const turns = new Turns(systemClock)
   if (wantsRecords) return yield* readRecords(storedEntries(store, from), { from, endOffset: store.endOffset }, turns)
   const log = { image: await storedImage(store), history: (offset: Offset) => storedEntries(store, offset) }
-  const deps = { pages: store.events, clock: systemClock, turns, logger: silentLogger, log }
+  const report = (_: object, message: string): void => warn(message)
+  const logger = { ...silentLogger, warn: report, error: report }
+  const deps = { pages: store.events, clock: systemClock, turns, logger, log }
   yield* new EventHistory({ ms: Infinity, bytes: Infinity }, deps, await snapshotImage(store)).read(from, since)
 }

@@ -3,7 +3,6 @@ import { resolve } from 'node:path'
 import type { Cluster } from '../../../client/cluster.ts'
 import { enumeration } from '../../../common/enumeration.ts'
 import { systemRandom } from '../../../common/system-deps.ts'
-import { quoteForShell } from '../../../platform/shell.ts'
 import type { ChaosDeps } from '../../chaos/deps.ts'
 import {
   remotePrefix,
@@ -25,6 +24,7 @@ import { selectionFlags, withCheckedTarget } from '../target/checks.ts'
 import { resolveTarget, type Target } from '../target/resolve.ts'
 import type { ChaosRunFlags } from './flags.ts'
 import { judgeCluster } from './judge-cluster.ts'
+import { leftoverNotes } from './leftovers.ts'
 import { loadOptions } from './load-options.ts'
 import { runScript, runVariables } from './scenario-script.ts'
 
@@ -80,11 +80,7 @@ async function runOn(
   const cleanUp = async (): Promise<void> => {
     const all = { topics: topicsOf(options), groups: groupsOf(options) }
     const { topics, groups } = flags.keepTopics === true ? all : await removeResources(cluster, options)
-    for (const [kind, names] of Object.entries({ topic: topics, group: groups }))
-      if (names.length > 0)
-        say(
-          `The run has left a ${kind} behind: samsa ${kind} delete ${names.map((word) => quoteForShell(word)).join(' ')}${selection}`,
-        )
+    for (const note of leftoverNotes(topics, groups, selection)) say(note)
   }
   const site = { options, deps, home: await createHistoriesFolder(), dir: undefined, selection, cleanUp }
   return judgeCluster(site, command, flags)

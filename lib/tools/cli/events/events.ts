@@ -49,7 +49,8 @@ async function readDirectory(directory: string, query: EventQuery, output: Outpu
     import('../../../node/start/disk/stopped-events.ts'),
   ])
   const read: Parameters<typeof withStoppedNode<void>>[1] = async ({ store: { metadata } }) => {
-    for await (const range of storedEvents(metadata, query)) output.add(range.events)
+    for await (const range of storedEvents(metadata, query, (message) => say(`samsa: warning: ${message}.`)))
+      output.add(range.events)
     output.endStored()
     const committedEnd = metadata.lineage?.committedEnd ?? 0
     if (committedEnd < metadata.endOffset)

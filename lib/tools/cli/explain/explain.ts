@@ -135,10 +135,11 @@ function show(topic: string, history: TopicHistory, since: number, context: Text
   print(styled(heading, 'bold'))
   if (isCutOff)
     print(styled('  … older events are omitted: use --max for more, or TOPIC/PARTITION for one partition', 'dim'))
-  else if (logStart !== null && logStart.offset > 0 && since < 0)
-    print(
-      styled(`  … older events, before offset ${logStart.offset} of the metadata log, are no longer available`, 'dim'),
-    )
+  else if (logStart !== null && logStart.offset > 0 && since < 0) {
+    const which = events.some(({ offset }) => offset < logStart.offset) ? 'some older' : 'older'
+    const place = `before offset ${logStart.offset} of the metadata log`
+    print(styled(`  … ${which} events, ${place}, are no longer available`, 'dim'))
+  }
   for (const line of eventLines(events, partitions.length !== 1)) print(line)
   if (events.length === 0) say(since < 0 ? 'The metadata log has no events for this topic.' : 'No events since then.')
   if (partitions.length > 0) printAdvice(`\n${diagnosisText(history, context, isCurrent)}`)

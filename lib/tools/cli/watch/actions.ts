@@ -10,6 +10,7 @@ import { activeFaults } from '../../local-cluster/active-faults.ts'
 import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { readState, requireState } from '../../local-cluster/cluster-state.ts'
 import { localProcesses } from '../../local-cluster/local-processes.ts'
+import { leftoverNotes } from '../chaos/leftovers.ts'
 import { type Load, type LoadResults, startLoad } from './load.ts'
 import { loadText } from './screen.ts'
 
@@ -94,7 +95,7 @@ export class Actions {
     this.#notes.push(`${stripVTControlCharacters(loadText(load.results()))}.`)
     this.#report('Stopping the load.')
     if (await load.stop()) return this.#report(`Deleted topic ${load.topic}.`)
-    const note = `The topic of the load remains. "samsa topic delete ${load.topic}${dirFlag(this.#dir)}" deletes it.`
+    const [note = ''] = leftoverNotes([load.topic], [], dirFlag(this.#dir))
     this.#notes.push(note)
     this.#report(note)
   }

@@ -17,8 +17,14 @@ const suggested: Readonly<Record<string, { readonly test: string; readonly files
   'config set topic ${name} cleanup.policy': { test: records, files: ['tools/cli/topic/delete.ts'] },
   'down --wipe': {
     test: clusters,
-    files: ['tools/cli/down/down.ts', 'tools/cli/up/changed-cluster.ts', 'tools/cli/up/up.ts'],
+    files: [
+      'tools/cli/chaos/local-run.ts',
+      'tools/cli/down/down.ts',
+      'tools/cli/up/changed-cluster.ts',
+      'tools/cli/up/up.ts',
+    ],
   },
+  'group delete': { test: 'tools/cli/chaos/remote', files: ['tools/cli/chaos/leftovers.ts'] },
   'group delete-offsets': { test: records, files: ['client/explain/rules/offsets.ts', 'tools/cli/group/reset.ts'] },
   'group reset': {
     test: records,
@@ -79,6 +85,7 @@ const suggested: Readonly<Record<string, { readonly test: string; readonly files
     files: ['client/explain/rules/restarts.ts', 'tools/cli/stream/program-failure.ts', 'tools/streams/core/task.ts'],
   },
   'topic apply': { test: 'tools/cli/topic/apply', files: ['tools/kafka-env/image-variables.ts'] },
+  'topic delete': { test: 'tools/cli/chaos/remote', files: ['tools/cli/chaos/leftovers.ts'] },
   'transaction abort': {
     test: records,
     files: [

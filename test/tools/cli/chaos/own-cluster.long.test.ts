@@ -41,11 +41,12 @@ t.test('the scenario of the manual passes', async (t) => {
 
 t.test('a failed run keeps its stopped cluster, which has the topic', async (t) => {
   const script = `sh -ec 'sleep 1; samsa chaos isolate $SAMSA_CHAOS_LEADER --for 8s'`
-  const { result, dir, topic } = await verdictOf(`--acks 1 --report loss.html --junit loss.xml -- ${script}`)
+  const { stdout, stderr } = await shell(`${run} --json --acks 1 --report loss.html --junit loss.xml -- ${script}`)
+  const [{ result, dir, topic }, [start, remove]] = [JSON.parse(stdout), stderr.match(/(?<=")samsa (up|down) [^"]*/g)]
   t.equal(result, 'failed')
   assertMatch(t, await read('loss.xml'), /<failure type="failed" message="Worst anomaly: lost, /)
-  assertMatch(t, await must(`samsa up --dir ${dir} --timeout 120`), /is ready after/)
-  await must(`samsa topic describe ${topic} --dir ${dir}`).finally(() => must(`samsa down --wipe --dir ${dir}`))
+  assertMatch(t, await must(`${start} --timeout 120`), /is ready after/)
+  await must(`samsa topic describe ${topic} --dir ${dir}`).finally(() => must(remove))
 })
 
 t.test('a time limit stops a script that hangs, and a failed command replaces an earlier pass', async (t) => {

@@ -67,6 +67,13 @@ t.test('a run on a remote cluster', { skip: withoutOpenssl }, async (t) => {
     await must(`samsa topic delete ${topic} --dir c`)
   })
 
+  t.test('the commands in its messages delete what --keep-topics has kept', async (t) => {
+    const { stderr } = await shell(`${remote} --workload transactions --keep-topics -- true`)
+    const commands = stderr.match(/(?<=")samsa (topic|group) delete [^"]*/g)
+    t.equal(commands.length, 2)
+    for (const command of commands) await must(command)
+  })
+
   t.test('Ctrl-C lets the script repair its fault', async (t) => {
     const child = await startChild('sh', ['-c', `exec ${remote} --workload transactions -- sh -e kill-leader.sh`], {
       cwd,

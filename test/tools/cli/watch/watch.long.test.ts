@@ -80,7 +80,7 @@ t.test('the view follows a kill, a lost quorum and the recovery, and no record i
   await output('chaos heal --all')
   await output('wait healthy --timeout 120')
   // On a busy machine, the deletion may time out behind the isolation. The command then names the topic.
-  if (!rest.includes('topic of the load remains')) assertExcludes(t, await output('topic list'), 'samsa-watch')
+  if (!rest.includes('Topics of the load remain')) assertExcludes(t, await output('topic list'), 'samsa-watch')
 })
 
 t.test('a name cannot operate a small terminal, and Ctrl-C restores it', needsScript, async (t) => {
