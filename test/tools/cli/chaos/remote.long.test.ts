@@ -69,7 +69,7 @@ t.test('a run on a remote cluster', { skip: withoutOpenssl }, async (t) => {
 
   t.test('the commands in its messages delete what --keep-topics has kept', async (t) => {
     const { stderr } = await shell(`${remote} --workload transactions --keep-topics -- true`)
-    const commands = stderr.match(/(?<=")samsa (topic|group) delete [^"]*/g)
+    const commands = stderr.match(/(?<=")samsa (topic delete|group delete) [^"]*/g)
     t.equal(commands.length, 2)
     for (const command of commands) await must(command)
   })

@@ -41,7 +41,8 @@ const lines = allCommands().flatMap(({ name, words, has }) =>
   [name, ...declared.filter((line) => line.startsWith(`${name} `))].map((line) => ({
     line,
     words: [...words, ...line.slice(name.length).split(' ').slice(1)],
-    selectsCluster: has('--bootstrap') && name !== 'profile create',
+    // Only a flag selects the cluster of a chaos run, as chaos/remote.long.test.ts shows.
+    selectsCluster: has('--bootstrap') && !['profile create', 'chaos run'].includes(name),
   })),
 )
 
