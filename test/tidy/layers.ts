@@ -125,7 +125,8 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/start/process/system-refusal.ts',
   ],
   'lib/tools/reassign': ['lib/common', 'lib/config', 'lib/client', 'lib/tools/common'],
-  'lib/tools/topics-file': [
+  'lib/tools/topics-file': ['lib/common', 'lib/client', 'lib/tools/common', 'lib/tools/topic-changes'],
+  'lib/tools/topic-changes': [
     'lib/common',
     'lib/io/delay.ts',
     'lib/config',
@@ -315,6 +316,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     // The CLI is excluded, because a library has no flags and prints nothing.
     'lib/tools/common',
     'lib/tools/topics-file',
+    'lib/tools/topic-changes',
     'lib/tools/local-cluster',
     'lib/tools/chaos',
     ...nodeStart,
@@ -334,6 +336,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/tools/common',
     'lib/tools/reassign',
     'lib/tools/topics-file',
+    'lib/tools/topic-changes',
     'lib/tools/local-cluster',
     'lib/tools/backup',
     'lib/tools/mirror',

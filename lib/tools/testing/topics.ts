@@ -1,9 +1,9 @@
 /** Creates the initial topics of a test cluster. */
-import { executePlan, fittedTo, planFor } from '../topics-file/apply.ts'
+import { executePlan, fittedTo, planFor } from '../topic-changes/apply.ts'
 import { usageFailure } from '../common/failure.ts'
 import { queryNodes } from '../local-cluster/node-client.ts'
-import { parseTopics } from '../topics-file/parse.ts'
-import { type DeclaredTopic, readTopicsFiles, withSchemas } from '../topics-file/read-files.ts'
+import { parseTopics, type TopicSpec } from '../topics-file/parse.ts'
+import { readTopicsFiles, withSchemas } from '../topics-file/read-files.ts'
 import type { TestNodes } from './nodes.ts'
 
 const timeoutMs = 30_000
@@ -32,7 +32,7 @@ export async function prepareTopics(
 }
 
 /** Validates an inline `topics` object with the topics file parser, which accepts JSON because it is valid YAML. */
-function declaredTopics(topics: object, nodeCount: number): readonly DeclaredTopic[] {
+function declaredTopics(topics: object, nodeCount: number): readonly TopicSpec[] {
   if (Array.isArray(topics))
     throw usageFailure(
       'topics must be an object, not an array.',

@@ -5,25 +5,15 @@
 import { nearest } from '../../common/nearest.ts'
 import { topicNameProblem } from '../../common/topic-names.ts'
 import { enumeration } from '../../common/enumeration.ts'
+import type { DeclaredTopic, TopicSettings } from '../topic-changes/declared-topic.ts'
 import { integer } from '../common/values.ts'
-import { validateConfigName, configText, type Read, readWith } from './config-values.ts'
+import { validateConfigName, configText, type Read, readWith } from '../topic-changes/config-values.ts'
 import { type FileError, parseYamlTree, type YamlMap, type YamlValue } from './yaml-tree.ts'
 import { schemaLossWarning, schemasTopic } from '../../common/topic-names.ts'
 
-/** Settings of a topic. An undefined setting uses the cluster default for a new topic, and is otherwise unchanged. */
-interface Settings {
-  readonly partitions: number | undefined
-  readonly replicas: number | undefined
-  /** Config values in Kafka's format, keyed by config name. */
-  readonly configs: Readonly<Record<string, string>>
-}
-
 /** A topic in a topics file. */
-export interface TopicSpec extends Settings {
-  readonly name: string
+export interface TopicSpec extends DeclaredTopic {
   readonly line: number
-  /** Whether the topic must not exist. */
-  readonly isAbsent: boolean
   /** The paths of the schemas for keys and values, relative to the topics file. */
   readonly schemaFiles?: { readonly key: string | undefined; readonly value: string | undefined }
 }
@@ -34,7 +24,7 @@ export interface ParsedTopics {
   readonly mistakes: readonly FileError[]
 }
 
-const noSettings: Settings = { partitions: undefined, replicas: undefined, configs: {} }
+const noSettings: TopicSettings = { partitions: undefined, replicas: undefined, configs: {} }
 
 /** Parses the contents of a topics file, collecting all errors. */
 export function parseTopics(text: string): ParsedTopics {
@@ -101,7 +91,7 @@ class TopicsReader implements ParsedTopics {
   }
 
   /** Reads the settings of a topic or of `defaults`. `more` lists additional keys that are allowed in this map. */
-  #settingsOf(value: YamlValue, owner: string, defaults: Settings, more: readonly string[]): Settings {
+  #settingsOf(value: YamlValue, owner: string, defaults: TopicSettings, more: readonly string[]): TopicSettings {
     const map = this.#mapOf(value, owner, 'partitions: 6')
     if (map === undefined) return defaults
     this.#rejectUnknownKeys(map, owner, ['partitions', 'replicas', 'config', ...more])

@@ -1,24 +1,13 @@
 /** Reads topics files. */
 import { dirname, isAbsolute, join } from 'node:path'
-import type { SchemaFile } from '../common/schema-imports.ts'
+import type { DeclaredSchema, DeclaredTopic } from '../topic-changes/declared-topic.ts'
 import { Failure, usageFailure } from '../common/failure.ts'
 import { inputName, readText } from '../common/input.ts'
 import { plural } from '../../common/quantities.ts'
 import { parseTopics, type TopicSpec } from './parse.ts'
 
-/** A topic, and where it is declared: `topics.yaml:12`. */
-export interface DeclaredTopic extends TopicSpec {
-  readonly where: string
-  readonly schemas?: readonly DeclaredSchema[]
-}
-
-/** A schema that a topics file names. */
-export interface DeclaredSchema extends SchemaFile {
-  readonly subject: string
-}
-
 /** Reads the schemas of a topic. Their paths are relative to `folder`. Throws Failure. */
-export async function withSchemas(topic: DeclaredTopic, folder: string): Promise<DeclaredTopic> {
+export async function withSchemas(topic: TopicSpec, folder: string): Promise<DeclaredTopic> {
   if (topic.schemaFiles === undefined || topic.isAbsent) return topic
   const { readSchemaFile } = await import('../common/schema-files.ts')
   const { withImports } = await import('../common/schema-imports.ts')

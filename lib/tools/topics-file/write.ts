@@ -1,6 +1,6 @@
 /** Writes topics files. */
 import { stringify } from 'yaml'
-import { ownConfigs, type TopicState } from './plan.ts'
+import { ownConfigs, type TopicState } from '../topic-changes/plan.ts'
 
 /** Builds a topics file with each topic's partition count, replication factor and config overrides. */
 export function topicsFile(states: Iterable<TopicState>) {

@@ -16,7 +16,7 @@ import { exit, Failure, failureOf, usageFailure } from '../../common/failure.ts'
 import { print, printJson, say, styled, table } from '../shared/output.ts'
 import { type Action, runChange } from '../../common/change.ts'
 import { readBackConfigs } from '../shared/stored-configs.ts'
-import { validateConfigName } from '../../topics-file/config-values.ts'
+import { validateConfigName } from '../../topic-changes/config-values.ts'
 import { ResponseError } from '../../../client/errors.ts'
 
 /** Parses `topic NAME`, `group NAME`, `broker ID` or `cluster` (the default of all brokers). */

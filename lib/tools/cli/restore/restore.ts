@@ -22,9 +22,9 @@ import { requireSeparateRegistries } from '../shared/schemas-topic.ts'
 import { schemasTopic } from '../../../common/topic-names.ts'
 import { CarriedSchemas } from '../../common/schema-copies/carried-schemas.ts'
 import { SchemaTransfer } from '../../common/schema-copies/schema-transfer.ts'
-import { planCopies } from '../../topics-file/copy-plan.ts'
-import { readTopicStates } from '../../topics-file/topic-states.ts'
-import type { Step } from '../../topics-file/plan.ts'
+import { planCopies } from '../../topic-changes/copy-plan.ts'
+import { readTopicStates } from '../../topic-changes/topic-states.ts'
+import type { Step } from '../../topic-changes/plan.ts'
 
 /** Restores a backup or a dump, and returns the exit code. */
 export async function restore(source: string, flags: RestoreFlags): Promise<number | void> {

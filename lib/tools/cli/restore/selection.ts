@@ -9,7 +9,7 @@ import { limitTo, type PointInTime } from '../../backup/restore/point-in-time.ts
 import { backupsAround, selectBackup } from '../../backup/select.ts'
 import type { ObjectStore } from '../../backup/stores/object-store.ts'
 import { exit, Failure, similarName, usageFailure } from '../../common/failure.ts'
-import { operationalConfigs } from '../../topics-file/plan.ts'
+import { operationalConfigs } from '../../topic-changes/plan.ts'
 import { joinedTopics, renaming, requireRenamed } from '../shared/renames.ts'
 import { isoTime } from '../shared/time.ts'
 import type { RestoreFlags } from './flags.ts'

@@ -7,7 +7,7 @@ import {
 } from '../../../client/admin/configs.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { KafkaError } from '../../../client/errors.ts'
-import { isSameValue } from '../../topics-file/config-values.ts'
+import { isSameValue } from '../../topic-changes/config-values.ts'
 import { say } from './output.ts'
 
 /** Apache Kafka confirms a change before its brokers have applied it. */

@@ -4,9 +4,9 @@ import type { Cluster, TopicInfo } from '../../../client/cluster.ts'
 import { plural } from '../../../common/quantities.ts'
 import { runChange, type Stage } from '../../common/change.ts'
 import { type Failure, usageFailure } from '../../common/failure.ts'
-import { converge, planFor } from '../../topics-file/apply.ts'
-import { replicaStage } from '../../topics-file/replica-stage.ts'
-import { configStage, partitionStage } from '../../topics-file/stages.ts'
+import { executePlan, planFor } from '../../topic-changes/apply.ts'
+import { replicaStage } from '../../topic-changes/replica-stage.ts'
+import { configStage, partitionStage } from '../../topic-changes/stages.ts'
 import { confirm } from '../shared/confirm.ts'
 import { modeOf, showPreview } from '../shared/dry-run.ts'
 import { print, printJson, say } from '../shared/output.ts'
@@ -125,18 +125,8 @@ async function awaitReplicas(
   timeoutMs: number,
 ): Promise<readonly Failure[]> {
   if (replicas === undefined || !wait || names.length === 0) return []
-  const declared = names.map((name) => ({
-    name,
-    replicas,
-    partitions: undefined,
-    configs: {},
-    isAbsent: false,
-    where: '',
-    line: 0,
-  }))
+  const declared = names.map((name) => ({ name, replicas, partitions: undefined, configs: {}, isAbsent: false }))
   const plan = await planFor(cluster, declared, { wait }, timeoutMs)
   if (plan.awaited.length > 0) say('Waiting for the new replicas; "samsa reassign status" shows the progress.')
-  return (await converge(cluster, declared, plan, timeoutMs)).map(({ topic, failure }) =>
-    failure.with({ resource: topic, message: `topic "${topic}": ${failure.message}` }),
-  )
+  return (await executePlan(cluster, declared, plan, timeoutMs, false)).map(({ failure }) => failure)
 }

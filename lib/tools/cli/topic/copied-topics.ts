@@ -2,13 +2,13 @@
 import type { Cluster } from '../../../client/cluster.ts'
 import { restoringConfig } from '../../../common/backup.ts'
 import type { Failure } from '../../common/failure.ts'
-import type { CopyPlan } from '../../topics-file/copy-plan.ts'
-import type { Step } from '../../topics-file/plan.ts'
+import type { CopyPlan } from '../../topic-changes/copy-plan.ts'
+import type { Step } from '../../topic-changes/plan.ts'
 import { say } from '../shared/output.ts'
 import { applyTopics } from './apply.ts'
 import { planTable } from './plan-text.ts'
 import { ResponseError } from '../../../client/errors.ts'
-import { executeSteps } from '../../topics-file/execution.ts'
+import { executeSteps } from '../../topic-changes/execution.ts'
 
 /** Prints a plan on stderr, and applies or validates it. Returns the failures. */
 export function applyCopyPlan(

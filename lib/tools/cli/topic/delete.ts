@@ -15,7 +15,7 @@ import { schemaLossWarning, schemasTopic } from '../../../common/topic-names.ts'
 import type { Range } from '../../../client/consumer/ranges.ts'
 import { describeRange, emptyingStage } from './deleted-ranges.ts'
 import { runChange } from '../../common/change.ts'
-import { deletionStage } from '../../topics-file/stages.ts'
+import { deletionStage } from '../../topic-changes/stages.ts'
 import { selectTopics, type Selection } from './selection.ts'
 
 /** Expands names and patterns to topics, and asks for confirmation if a pattern matches any. Throws Failure. */

@@ -5,7 +5,7 @@ import { usageFailure, failureOf } from '../../common/failure.ts'
 import { parsePosition, partitionsOf } from '../consume/consume.ts'
 import type { TopicEmptyFlags } from './flags.ts'
 import { type Action, forEachResource, type Stage } from '../../common/change.ts'
-import { checkRemovable } from '../../topics-file/stages.ts'
+import { checkRemovable } from '../../topic-changes/stages.ts'
 import { deleteRecords } from '../../../client/admin/topics.ts'
 
 /** Returns the stage that deletes records. Its validation asks every leader for offsets, and fills `ranges`. */

@@ -1,8 +1,8 @@
 /** Formats the plan of `samsa topic apply`. */
 import { plural } from '../../../common/quantities.ts'
 import { table } from '../shared/output.ts'
-import type { Step } from '../../topics-file/plan.ts'
-import { isSameValue } from '../../topics-file/config-values.ts'
+import type { Step } from '../../topic-changes/plan.ts'
+import { isSameValue } from '../../topic-changes/config-values.ts'
 
 /** Formats the steps as a table with one row per change. */
 export function planTable(steps: readonly Step[]): string {

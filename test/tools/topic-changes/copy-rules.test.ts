@@ -1,7 +1,7 @@
 /** The comparison of the effective configs of a topic and its copy. */
 import t from 'tap'
 import { topicConfigs } from '../../../lib/config/topic-configs.ts'
-import { configDifferences, inheritedBy } from '../../../lib/tools/topics-file/copy-rules.ts'
+import { configDifferences, inheritedBy } from '../../../lib/tools/topic-changes/copy-rules.ts'
 
 const values = Object.fromEntries(
   Object.entries(topicConfigs).flatMap(([name, config]) => (config.hidden ? [] : [[name, config.default]])),

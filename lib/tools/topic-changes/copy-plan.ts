@@ -8,7 +8,7 @@ import { plural } from '../../common/quantities.ts'
 import { exit, Failure } from '../common/failure.ts'
 import { configDifferences, essentialConfigs, type SourceConfigs } from './copy-rules.ts'
 import { planTopics, type Step, type TopicState } from './plan.ts'
-import type { DeclaredTopic } from './read-files.ts'
+import type { DeclaredTopic } from './declared-topic.ts'
 
 /** A topic of the source, under the name that it gets in the target. */
 export interface CopiedTopic extends SourceConfigs {
@@ -73,7 +73,7 @@ export async function planCopies(topics: readonly CopiedTopic[], target: CopyTar
     }
     if (state === undefined && reservation !== undefined) configs.set(restoringConfig, reservation)
     const all = { ...Object.fromEntries(configs), ...target.configs }
-    declared.push({ name, partitions, replicas, configs: all, isAbsent: false, line: 0, where })
+    declared.push({ name, partitions, replicas, configs: all, isAbsent: false, where })
   }
   const plan = planTopics(declared, existing, { brokers, prune: false })
   const unready = new Set([...plan.steps, ...plan.rejections].map(({ topic }) => topic))

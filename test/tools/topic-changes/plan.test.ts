@@ -2,7 +2,7 @@
 import t from 'tap'
 import type { ConfigEntry } from '../../../lib/client/admin/configs.ts'
 import { parseTopics } from '../../../lib/tools/topics-file/parse.ts'
-import { type Plan, planTopics, type TopicState } from '../../../lib/tools/topics-file/plan.ts'
+import { type Plan, planTopics, type TopicState } from '../../../lib/tools/topic-changes/plan.ts'
 import { planTable } from '../../../lib/tools/cli/topic/plan-text.ts'
 import { topicsFile, topicsYaml } from '../../../lib/tools/topics-file/write.ts'
 

@@ -1,6 +1,6 @@
 /** Tests that a topics file can be applied by several processes at the same time. */
 import t from 'tap'
-import { executePlan, planFor } from '../../../lib/tools/topics-file/apply.ts'
+import { executePlan, planFor } from '../../../lib/tools/topic-changes/apply.ts'
 import { createPatientCluster } from '../../support/patient-cluster.ts'
 import { parseTopics } from '../../../lib/tools/topics-file/parse.ts'
 import { queryNodes } from '../../../lib/tools/local-cluster/node-client.ts'

@@ -7,7 +7,7 @@ import { failureOf } from '../common/failure.ts'
 import { findingsOf, planSchema, type SchemaPlan, withVersions } from '../common/schema-plan.ts'
 import type { FailedStep } from './execution.ts'
 import type { Plan, Rejection, SchemaStep } from './plan.ts'
-import type { DeclaredSchema, DeclaredTopic } from './read-files.ts'
+import type { DeclaredSchema, DeclaredTopic } from './declared-topic.ts'
 
 /** Adds a step for each schema that its subject lacks. A topic with an unacceptable schema is rejected as a whole. */
 export async function withSchemaSteps(

@@ -5,7 +5,7 @@ import type { SchemaJson } from '../../client/schemas/registry-client.ts'
 import { deletionProtectionConfig, isProtectedBy } from '../../common/deletion-protection.ts'
 import { splitList } from '../../config/define.ts'
 import { isSameValue } from './config-values.ts'
-import type { TopicSpec } from './parse.ts'
+import type { DeclaredTopic } from './declared-topic.ts'
 
 /** The current state of a topic in the cluster. */
 export interface TopicState {
@@ -81,7 +81,7 @@ export interface PlanOptions {
 
 /** Returns the steps that make the existing topics match the declared ones. */
 export function planTopics(
-  declared: readonly TopicSpec[],
+  declared: readonly DeclaredTopic[],
   existing: ReadonlyMap<string, TopicState>,
   options: PlanOptions,
 ): Plan {
@@ -112,7 +112,7 @@ function deletionRejection(state: TopicState | undefined): Omit<Rejection, 'topi
 }
 
 function rejectionOf(
-  { partitions, replicas }: TopicSpec,
+  { partitions, replicas }: DeclaredTopic,
   state: TopicState | undefined,
   brokers: number,
 ): Omit<Rejection, 'topic'> | undefined {
@@ -131,11 +131,11 @@ function rejectionOf(
   }
 }
 
-function creationOf({ name, partitions, replicas, configs }: TopicSpec): Step {
+function creationOf({ name, partitions, replicas, configs }: DeclaredTopic): Step {
   return { kind: 'create', topic: name, partitions: partitions ?? null, replicas: replicas ?? null, configs }
 }
 
-function sizeSteps({ name, partitions, replicas }: TopicSpec, state: TopicState): readonly Step[] {
+function sizeSteps({ name, partitions, replicas }: DeclaredTopic, state: TopicState): readonly Step[] {
   const now = state.replicas.length
   const other = state.replicas.find((count) => count !== replicas)
   return [
@@ -149,7 +149,7 @@ function sizeSteps({ name, partitions, replicas }: TopicSpec, state: TopicState)
 }
 
 /** Plans config changes. An inherited value is set too, because it would otherwise follow the cluster's default. */
-function configSteps({ name: topic, configs }: TopicSpec, state: TopicState, prune: boolean): readonly Step[] {
+function configSteps({ name: topic, configs }: DeclaredTopic, state: TopicState, prune: boolean): readonly Step[] {
   const now = new Map(state.configs.map((entry) => [entry.name, entry]))
   const changed = Object.entries(configs).flatMap(([name, to]): Step[] => {
     const { value: from = null, source } = now.get(name) ?? {}
@@ -180,7 +180,7 @@ export function ownConfigs({ configs }: TopicState): readonly ConfigEntry[] {
   return configs.filter(({ name, source }) => source === 'topic' && !operationalConfigs.includes(name))
 }
 
-function isCompacted({ configs }: TopicSpec, state: TopicState): boolean {
+function isCompacted({ configs }: DeclaredTopic, state: TopicState): boolean {
   const policy = configs['cleanup.policy'] ?? state.configs.find(({ name }) => name === 'cleanup.policy')?.value
   return splitList(policy ?? '').includes('compact')
 }

@@ -1,4 +1,4 @@
-/** Applies topics files to a cluster. It plans and executes repeatedly, until a new plan finds nothing left to do. */
+/** Brings topics to their declared state. It plans and executes repeatedly, until a new plan finds nothing left to do. */
 import type { Reassignment } from '../../client/admin/reassignments.ts'
 import { describeCluster } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
@@ -13,7 +13,7 @@ import { isSameValue } from './config-values.ts'
 import { awaitCurrentMetadata } from './current-metadata.ts'
 import { executeSteps, type FailedStep } from './execution.ts'
 import { type Plan, planTopics, type Step } from './plan.ts'
-import type { DeclaredTopic } from './read-files.ts'
+import type { DeclaredTopic } from './declared-topic.ts'
 import { readTopicStates } from './topic-states.ts'
 
 /** The choices that apply to a whole run. */
@@ -92,18 +92,18 @@ export async function executePlan(
   const failed = isDryRun
     ? [...rejectionsOf(plan), ...(await executeSteps(cluster, plan.steps, timeoutMs, true))]
     : await converge(cluster, declared, plan, timeoutMs)
-  const locations = new Map(declared.map(({ name, where }) => [name, where]))
+  const locations = new Map(declared.map(({ name, where }) => [name, where === undefined ? '' : `${where}: `]))
   return failed.map(({ topic, failure }) => {
     const subject = failure.message.includes(`"${topic}"`) ? '' : `topic "${topic}": `
     return {
       topic,
-      failure: failure.with({ resource: topic, message: `${locations.get(topic)}: ${subject}${failure.message}` }),
+      failure: failure.with({ resource: topic, message: `${locations.get(topic) ?? ''}${subject}${failure.message}` }),
     }
   })
 }
 
 /** Executes and plans again until the cluster reports the declared state. Returns the topics that do not reach it. */
-export async function converge(
+async function converge(
   cluster: Cluster,
   declared: readonly DeclaredTopic[],
   first: RepeatablePlan,
