@@ -17,6 +17,7 @@ import { authenticate, type Login } from './sasl.ts'
 import type { Channel, ClientDeps } from './deps.ts'
 import { type Address, formatAddress } from '../common/address.ts'
 import type { AdminCall } from '../common/admin-call.ts'
+import { longestTimeoutMs } from '../common/time-text.ts'
 import { storeFeature } from '../common/store-feature.ts'
 
 /** Client name and timeouts. */
@@ -66,6 +67,12 @@ const maxThrottleMs = 600_000
 /** The first two bytes of a TLS alert record, which a TLS listener sends in reply to plaintext. */
 const tlsAlert = 0x15
 const tlsMajorVersion = 3
+
+/** Caps the time for which a request asks the broker to wait. The caller's own deadline is not affected. */
+function withValidTimeout<Input extends object>(input: Input): Input {
+  const { timeoutMs = 0 } = input as { readonly timeoutMs?: Millis }
+  return timeoutMs > longestTimeoutMs ? { ...input, timeoutMs: longestTimeoutMs } : input
+}
 
 /** A connection to one broker. Create it with `open`. It does not reconnect after a failure. */
 export class Connection {
@@ -236,7 +243,13 @@ export class Connection {
     if (login !== undefined) await login
     if (this.#failure !== undefined) throw this.#failure
     const version = this.versionOf(api, settings.maxVersion)
-    const pieces = encodeRequest(api, version, this.#takeCorrelationId(), this.#options.clientId, input)
+    const pieces = encodeRequest(
+      api,
+      version,
+      this.#takeCorrelationId(),
+      this.#options.clientId,
+      withValidTimeout(input),
+    )
     const timeoutMs = settings.timeoutMs ?? this.#options.requestTimeoutMs
     const timer = this.#deps.clock.after(timeoutMs, () => {
       this.#fail(
@@ -288,7 +301,7 @@ export class Connection {
   ): Promise<Buffer> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure)
     const correlationId = this.#takeCorrelationId()
-    const pieces = encodeRequest(api, version, correlationId, this.#options.clientId, input, call)
+    const pieces = encodeRequest(api, version, correlationId, this.#options.clientId, withValidTimeout(input), call)
     return new Promise((resolve, reject) => {
       const { clock } = this.#deps
       const expire = (): void => {

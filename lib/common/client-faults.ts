@@ -52,6 +52,9 @@ export const plainClientFault: Omit<ClientFault, 'effect'> = {
 /** The client ids of the tools that inject, show and remove faults. No client fault affects their requests. */
 export const toolClientIds = { control: 'samsa-control', chaos: 'samsa-chaos', http: 'samsa-http' } as const
 
+/** The client id of ordinary commands. Unlike the ids above, it is subject to client faults. */
+export const cliClientId = 'samsa-cli'
+
 /** The maximum of `durationMs`: one day. */
 export const maxClientFaultMs: Millis = 86_400_000
 

@@ -1,5 +1,5 @@
 /** Converts human-readable config values such as `7d` and `1GiB` to the plain numbers that Kafka expects. */
-import { longDurationMs } from './time-text.ts'
+import { parseDurationMs } from './time-text.ts'
 
 /** Milliseconds per unit, keyed by the suffix of a config's name. */
 const unitsMs = { ms: 1, seconds: 1000, minutes: 60_000, hours: 3_600_000 } as const
@@ -10,7 +10,7 @@ export function plainConfigValue(name: string, text: string): string {
   const trimmed = text.trim()
   if (/^-?\d+$/.test(trimmed)) return text
   const number = Object.hasOwn(unitsMs, unit)
-    ? (longDurationMs(trimmed.replace(' ', '')) ?? NaN) / unitsMs[unit as keyof typeof unitsMs]
+    ? (parseDurationMs(trimmed) ?? NaN) / unitsMs[unit as keyof typeof unitsMs]
     : unit === 'bytes'
       ? (byteNumber(trimmed) ?? NaN)
       : NaN

@@ -3,6 +3,7 @@ import { randomBytes, randomInt } from 'node:crypto'
 import { zeroUuid } from './ids.ts'
 import type { Clock, Random } from './deps.ts'
 import { uuidsPerFetch } from './sizes.ts'
+import { longestTimeoutMs } from './time-text.ts'
 
 /** The real clock. Its timers do not keep the process alive. */
 export const systemClock: Clock = {
@@ -11,7 +12,7 @@ export const systemClock: Clock = {
   monotonic: performance.now.bind(performance),
   after(delayMs, callback) {
     // setTimeout fires immediately if the delay exceeds 31 bits.
-    const timer = setTimeout(callback, Math.min(Math.max(0, delayMs), 0x7fffffff))
+    const timer = setTimeout(callback, Math.min(Math.max(0, delayMs), longestTimeoutMs))
     timer.unref()
     // Node.js still wakes up for a cancelled timer that is not referenced.
     return { cancel: () => clearTimeout(timer.ref()) }
@@ -25,7 +26,7 @@ export function warn(message: string): void {
 
 /** Keeps the process alive while a client is waiting only on timers. Call the returned function to allow it to exit. */
 export function keepProcessAlive(): () => void {
-  const timer = setInterval(() => undefined, 0x7fffffff)
+  const timer = setInterval(() => undefined, longestTimeoutMs)
   return () => clearInterval(timer)
 }
 

@@ -18,9 +18,7 @@ export function isPlainTime(text: string): boolean {
 export function parseTime(text: string, nowMs: number): number | undefined {
   if (isPlainTime(text)) return Date.parse(text)
   const trimmed = text.trim()
-  const age = shortDurationMs(
-    trimmed.replace(/ ago$/, '').replace(/ ?(?:(s)ec(?:ond)?|(m)in(?:ute)?|(h)our|(d)ay)s?$/, '$1$2$3$4'),
-  )
+  const age = parseDurationMs(trimmed.replace(/ ago$/, ''))
   if (age !== undefined) return nowMs - age
   if (/^@?\d+(\.\d*)?(e\+?\d+)?$/i.test(trimmed)) return epochMs(Number(trimmed.replace('@', '')))
   // The format of email and HTTP headers: Fri, 18 Dec 2026 15:07:49 GMT.
@@ -60,20 +58,24 @@ function isoMs(text: string): number | undefined {
 
 const unitsMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 }
 
-/** Parses `90s`, `10m`, `2h` or `3d`; undefined for anything else. */
-export function shortDurationMs(text: string): number | undefined {
-  const match = /^(\d+(?:\.\d+)?)(ms|s|m|h|d)$/.exec(text)
-  return match === null ? undefined : Number(match[1]) * (unitsMs[match[2] ?? ''] ?? 0)
-}
+const withUnit = /^(\d+(?:\.\d+)?) ?(?:(ms|s|m|h|d)|(?:(s)ec(?:ond)?|(m)in(?:ute)?|(h)our|(d)ay)s?)$/
+const isoDuration = /^P(?=.)(?:(\d+)D)?(?:T(?=\d)(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d+)?)S)?)?$/
 
-/** Like `shortDurationMs`, but also accepts an ISO 8601 duration such as `PT10M` or `P1DT2H`. */
-export function longDurationMs(text: string): number | undefined {
-  const short = shortDurationMs(text)
-  if (short !== undefined) return short
-  const iso = /^P(?:(\d+)D)?(?:T(?=\d)(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d+)?)S)?)?$/.exec(text)
-  if (iso === null || text === 'P') return undefined
+/**
+ * Parses a duration with a unit, such as `90s`, `10min` or `3 days`, or in ISO 8601, such as `P1DT2H`. Returns
+ * undefined for anything else, including a plain number, whose unit only the caller knows.
+ */
+export function parseDurationMs(text: string): number | undefined {
+  const trimmed = text.trim()
+  const [, count, ...units] = withUnit.exec(trimmed) ?? []
+  if (count !== undefined) return Number(count) * (unitsMs[units.join('')] ?? 0)
+  const iso = isoDuration.exec(trimmed)
+  if (iso === null) return undefined
   const [days = 0, hours = 0, minutes = 0, seconds = 0] = iso
     .slice(1)
     .map((part: string | undefined) => Number(part ?? 0))
   return ((days * 24 + hours) * 60 + minutes) * 60_000 + seconds * 1000
 }
+
+/** The longest timeout that a timer of Node.js or a field of Kafka's protocol can hold, which is almost 25 days. */
+export const longestTimeoutMs = 0x7fffffff

@@ -1,5 +1,5 @@
 /** Splits a query into tokens: words, quoted identifiers, strings, numbers, durations and operators. */
-import { shortDurationMs } from '../common/time-text.ts'
+import { parseDurationMs } from '../common/time-text.ts'
 import { SqlError, type Token } from './syntax.ts'
 import { unsupportedOperators } from './unsupported.ts'
 
@@ -51,5 +51,5 @@ function problemAt(query: string, position: number): string {
 
 /** Returns the value of a duration token such as `10m` in milliseconds. */
 export function durationOf(token: Token): number {
-  return shortDurationMs(token.text) ?? 0
+  return parseDurationMs(token.text) ?? 0
 }

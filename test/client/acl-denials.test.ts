@@ -1,7 +1,7 @@
 /** Tests that ACL denials identify the user, the resource and the missing ACL. */
 import t from 'tap'
 import { describeDenial, withUser } from '../../lib/client/acl-denials.ts'
-import { parseAcls } from '../../lib/tools/cli/acl/syntax.ts'
+import { parseAcls } from '../../lib/tools/access/acl-syntax.ts'
 
 const refusals = [
   [

@@ -111,6 +111,8 @@ export interface Services {
   stillListedBrokers?(namedTopics: number): ReadonlySet<NodeId>
   /** Whether this broker sends its clients to other brokers. */
   readonly isCutOff?: (() => boolean) | undefined
+  /** Whether the declared topics of a new cluster are still being created. */
+  readonly awaitsDeclaredTopics?: (() => boolean) | undefined
   /** Repeats a lookup at the current leader, if this broker was the leader before. */
   readonly lookUpAtSuccessor?: ((lookup: OffsetLookup) => Promise<OffsetResult | undefined>) | undefined
   /** Returns this broker's verdicts about itself and its peers. */

@@ -54,6 +54,8 @@ export interface NodeOptions {
   /** Runs `samsa chaos` with the given arguments on this node's cluster, on behalf of the web UI. */
   readonly runChaos?: LocalNode['chaos']
   readonly chaosNews?: LocalNode['chaosNews']
+  /** Returns whether the declared topics of a new cluster are still being created. */
+  readonly awaitsDeclaredTopics?: () => boolean
   /** Whether only this node uses the event loop, so that it can log what has blocked the loop. */
   readonly ownsProcess?: boolean
   /** For tests: replaces the handler of a client API. */

@@ -1,7 +1,7 @@
 /** Parses the arguments of faults: delays, loss rates, clock skews, errors and the sides of a split. */
 import { type ErrorName, errorTable } from '../../common/errors.ts'
 import { cpuSliceMs, maxFaultDelayMs, maxSkewMs } from '../../common/faults.ts'
-import { shortDurationMs } from '../../common/time-text.ts'
+import { parseDurationMs } from '../../common/time-text.ts'
 import { usageFailure } from '../common/failure.ts'
 import {
   type FaultKind,
@@ -116,7 +116,7 @@ export function parseSides(text: string): readonly (readonly number[])[] {
 
 /** Parses a duration. A plain number is in milliseconds. */
 function parseMs(text: string): number | undefined {
-  const ms = shortDurationMs(text.trim().replace(/\d$/, '$&ms').replace(/min$/, 'm'))
+  const ms = parseDurationMs(text.trim().replace(/\d$/, '$&ms'))
   return ms === undefined ? undefined : Math.round(ms)
 }
 

@@ -2,7 +2,7 @@
 import { exit, failureOf, usageFailure } from '../common/failure.ts'
 import { handleOutputErrors } from './shared/closed-output.ts'
 import { reportFailure } from './shared/output.ts'
-import { finishJson, recordFailure, setOutputKind } from './shared/json-result.ts'
+import { finishJson, recordFailure, setOutputKind, setResultKeys } from './shared/json-result.ts'
 
 /** Runs a command line, and returns its exit code. Never throws. */
 export async function runCommandLine(words: readonly string[]): Promise<number> {
@@ -58,7 +58,9 @@ async function run(words: readonly string[]): Promise<number> {
   ])
   const program =
     (await programWithOnly(words[0])) ?? (await import('./program.ts')).makeProgram(asksForAllCommands(words))
-  await program.parseAsync(separateCommand(program, normalizeArguments(program, words)), { from: 'user' })
+  const normalized = normalizeArguments(program, words)
+  if (words.includes('--json')) setResultKeys((await import('./shared/result-keys.ts')).resultKeysOf(normalized))
+  await program.parseAsync(separateCommand(program, normalized), { from: 'user' })
   return Number(process.exitCode ?? exit.ok)
 }
 

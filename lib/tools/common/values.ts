@@ -1,6 +1,6 @@
 /** Parses the numbers, sizes and durations that users write in flags and files. */
 import { byteNumber } from '../../common/config-value.ts'
-import { longDurationMs } from '../../common/time-text.ts'
+import { parseDurationMs } from '../../common/time-text.ts'
 
 /** Thrown for a string that cannot be parsed. The message describes the expected format. */
 export class InvalidValue extends Error {
@@ -15,7 +15,7 @@ export class InvalidValue extends Error {
  */
 export function configNumber(name: string, text: string): number | undefined {
   const isPlain = /^-?\d+$/.test(text)
-  if (!isPlain && name.endsWith('.ms')) return durationMs(text.replace(' ', ''))
+  if (!isPlain && name.endsWith('.ms')) return durationMs(text)
   if (!isPlain && name.endsWith('.bytes')) return byteCount(text)
   return undefined
 }
@@ -33,6 +33,13 @@ export function integer(min: number, max = Number.MAX_SAFE_INTEGER): (text: stri
   }
 }
 
+/** Parses a number greater than 0. */
+export function positiveNumber(text: string): number {
+  const value = Number(text)
+  if (text.trim() !== '' && value > 0 && value < Infinity) return value
+  throw new InvalidValue('Expected a number greater than 0.')
+}
+
 /** Parses a number of bytes: `500`, `500k`, `1.5M`, `2GB` in powers of ten, `64KiB`, `1 GiB` in powers of two. */
 export function byteCount(text: string): number {
   const value = byteNumber(text)
@@ -42,7 +49,7 @@ export function byteCount(text: string): number {
 
 /** Parses a duration into milliseconds. Accepts a unit suffix (`90s`, `10m`, `2h`, `3d`) or ISO 8601 (`P1DT2H`). */
 export function durationMs(text: string): number {
-  const value = longDurationMs(text)
+  const value = parseDurationMs(text)
   if (value === undefined) throw new InvalidValue('Expected a duration, such as 90s, 10m, 2h, 3d or PT10M.')
   return value
 }

@@ -1,5 +1,7 @@
 /** Creates the initial topics of a test cluster. */
 import { executePlan, fittedTo, planFor } from '../topic-changes/apply.ts'
+import type { DeclaredTopic } from '../topic-changes/declared-topic.ts'
+import { warn } from '../../common/system-deps.ts'
 import { usageFailure } from '../common/failure.ts'
 import { queryNodes } from '../local-cluster/node-client.ts'
 import { parseTopics, type TopicSpec } from '../topics-file/parse.ts'
@@ -19,7 +21,7 @@ export async function prepareTopics(
 ): Promise<(nodes: TestNodes) => Promise<void>> {
   const declared =
     typeof topics === 'string'
-      ? await readTopicsFiles([topics])
+      ? await topicsOfFile(topics)
       : await Promise.all(declaredTopics(topics, nodeCount).map((topic) => withSchemas(topic, '.')))
   return async (nodes) => {
     const brokers = [...nodes.running.values()].flatMap(({ client }) => client ?? [])
@@ -29,6 +31,13 @@ export async function prepareTopics(
     })
     if (failed !== undefined) throw failed.failure
   }
+}
+
+async function topicsOfFile(file: string): Promise<readonly DeclaredTopic[]> {
+  const { topics, hasAccess } = await readTopicsFiles([file])
+  if (hasAccess)
+    warn(`createCluster() ignores the ACLs, quotas and users in ${file}. "samsa exec --topics" applies them.`)
+  return topics
 }
 
 /** Validates an inline `topics` object with the topics file parser, which accepts JSON because it is valid YAML. */

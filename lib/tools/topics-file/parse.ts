@@ -1,6 +1,6 @@
 /**
- * Parses topics files. A document either has `topics` (settings keyed by topic name) and optional `defaults`, or is a
- * Strimzi KafkaTopic resource. docs/start/topics.md describes the format.
+ * Parses topics files. A document either has `topics` (settings keyed by topic name), `defaults` and the sections for
+ * access, or is a Strimzi KafkaTopic resource. docs/start/topics.md describes the format.
  */
 import { nearest } from '../../common/nearest.ts'
 import { topicNameProblem } from '../../common/topic-names.ts'
@@ -18,9 +18,18 @@ export interface TopicSpec extends DeclaredTopic {
   readonly schemaFiles?: { readonly key: string | undefined; readonly value: string | undefined }
 }
 
+const accessSections = ['acls', 'quotas', 'users'] as const
+
+/** A section that `AccessReader` interprets. */
+export interface AccessSection {
+  readonly name: (typeof accessSections)[number]
+  readonly value: YamlValue
+}
+
 /** The topics of a file, and the errors in it. */
 export interface ParsedTopics {
   readonly topics: readonly TopicSpec[]
+  readonly access: readonly AccessSection[]
   readonly mistakes: readonly FileError[]
 }
 
@@ -31,13 +40,14 @@ export function parseTopics(text: string): ParsedTopics {
   const { documents, mistakes } = parseYamlTree(text)
   const reader = new TopicsReader([...mistakes])
   for (const document of documents) reader.readDocument(document)
-  if (!reader.hasTopics && reader.mistakes.length === 0)
+  if (!reader.hasTopics && reader.access.length + reader.mistakes.length === 0)
     reader.mistakes.push({ line: 1, text: 'the file has no topics; begin with "topics:".' })
   return reader
 }
 
 class TopicsReader implements ParsedTopics {
   readonly topics: TopicSpec[] = []
+  readonly access: AccessSection[] = []
   readonly mistakes: FileError[]
   hasTopics = false
 
@@ -49,7 +59,11 @@ class TopicsReader implements ParsedTopics {
     const map = this.#mapOf(document, 'a topics file', 'topics:')
     if (map === undefined) return
     if (map.entries.has('kind')) return this.#readManifest(map)
-    this.#rejectUnknownKeys(map, 'a topics file', ['defaults', 'topics'])
+    this.#rejectUnknownKeys(map, 'a topics file', ['defaults', 'topics', ...accessSections])
+    for (const name of accessSections) {
+      const value = map.entries.get(name)?.value
+      if (value !== undefined) this.access.push({ name, value })
+    }
     const defaults = map.entries.get('defaults')?.value
     const shared = defaults === undefined ? noSettings : this.#settingsOf(defaults, 'defaults', noSettings, [])
     const topics = map.entries.get('topics')

@@ -4,6 +4,8 @@ import type { DeclaredSchema, DeclaredTopic } from '../topic-changes/declared-to
 import { Failure, usageFailure } from '../common/failure.ts'
 import { inputName, readText } from '../common/input.ts'
 import { plural } from '../../common/quantities.ts'
+import type { DeclaredAccess } from '../access/declared-access.ts'
+import type { AccessReader, RoleReader } from './read-access.ts'
 import { parseTopics, type TopicSpec } from './parse.ts'
 
 /** Reads the schemas of a topic. Their paths are relative to `folder`. Throws Failure. */
@@ -25,8 +27,19 @@ export async function withSchemas(topic: TopicSpec, folder: string): Promise<Dec
   return { ...topic, schemas }
 }
 
-/** Reads the topics of all files. Throws a Failure that lists every error. */
-export async function readTopicsFiles(files: readonly string[]): Promise<readonly DeclaredTopic[]> {
+/** The state that topics files declare. */
+export interface Declarations {
+  readonly topics: readonly DeclaredTopic[]
+  /** Undefined if the files declare only topics. */
+  readonly access: DeclaredAccess | undefined
+  /** Whether the files declare access, even if it was not read. */
+  readonly hasAccess: boolean
+}
+
+/** Reads all files, and their access only with `readRole`. Throws a Failure that lists every error. */
+export async function readTopicsFiles(files: readonly string[], readRole?: RoleReader): Promise<Declarations> {
+  let access: AccessReader | undefined
+  let hasAccess = false
   const topics = new Map<string, DeclaredTopic>()
   const mistakes: string[] = []
   for (const file of files) {
@@ -43,11 +56,17 @@ export async function readTopicsFiles(files: readonly string[]): Promise<readonl
           text: `topic "${topic.name}" is already declared at ${earlier.where}; remove one.`,
         })
     }
+    hasAccess ||= parsed.access.length > 0
+    if (readRole !== undefined)
+      for (const section of parsed.access) {
+        access ??= new (await import('./read-access.ts')).AccessReader(readRole)
+        errors.push(...(await access.add(section, file)))
+      }
     errors.sort((a, b) => a.line - b.line)
     mistakes.push(...errors.map(({ line, text }) => `${name}:${line}: ${text}`))
   }
   if (mistakes.length > 0) throw mistakesFailure(mistakes)
-  return [...topics.values()]
+  return { topics: [...topics.values()], access: access?.declared, hasAccess }
 }
 
 function mistakesFailure(mistakes: readonly string[]): Failure {

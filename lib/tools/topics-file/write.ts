@@ -22,7 +22,7 @@ function declaration(state: TopicState) {
 }
 
 /** Serializes a topics file as YAML. */
-export function topicsYaml(file: ReturnType<typeof topicsFile>): string {
+export function topicsYaml(file: object): string {
   return stringify(file, (_, value: unknown) => (typeof value === 'string' ? plainValue(value) : value), {
     lineWidth: 0,
   })

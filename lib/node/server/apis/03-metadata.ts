@@ -13,8 +13,12 @@
  *
  * A broker that is cut off names no leader for its own partitions, and does not claim that a topic is missing.
  *
+ * While `samsa up --topics` sets up a new cluster, no topic is created, and only Samsa's commands learn that one is
+ * missing. Applications get LEADER_NOT_AVAILABLE, which they retry.
+ *
  * v12: topics can be requested by id. v10 and v11 have the field, but get INVALID_REQUEST, as in Kafka.
  */
+import { cliClientId } from '../../../common/client-faults.ts'
 import { topicNameProblem } from '../../../common/topic-names.ts'
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import { type NodeId, zeroUuid } from '../../../common/ids.ts'
@@ -63,7 +67,11 @@ export function metadataApi(services: Services): ApiHandler {
           if (authorize(context, 'describe', { type: 'topic', name: topic.name })) all.push(describe(topic))
         return buildResponse(services, request, all, context)
       }
-      const { missing, denied, creator } = findMissingTopics(services, request, context)
+      const isEarly = services.awaitsDeclaredTopics?.() === true
+      const mayCreate = request.allowAutoTopicCreation && !isEarly
+      const { missing, denied, creator } = findMissingTopics(services, mayCreate ? topics : [], context)
+      const absence =
+        isEarly && context.clientId !== cliClientId ? 'LEADER_NOT_AVAILABLE' : 'UNKNOWN_TOPIC_OR_PARTITION'
       // Newer versions do not wait for the topic to be created. If creation fails, the client's retry triggers it
       // again.
       const creation = missing.length === 0 ? undefined : creations.create(missing, creator)
@@ -92,7 +100,7 @@ export function metadataApi(services: Services): ApiHandler {
             topicFailure(
               name ?? '',
               zeroUuid,
-              problem ?? denied.get(name ?? '') ?? creationErrors?.get(name ?? '') ?? 'UNKNOWN_TOPIC_OR_PARTITION',
+              problem ?? denied.get(name ?? '') ?? creationErrors?.get(name ?? '') ?? absence,
             ),
           )
         }
@@ -104,13 +112,16 @@ export function metadataApi(services: Services): ApiHandler {
 }
 
 /** Returns the missing topics to create, and the ones that the principal is not allowed to create. */
-function findMissingTopics({ config, quorum, isCutOff }: Services, request: Request, context: RequestContext) {
+function findMissingTopics(
+  { config, quorum, isCutOff }: Services,
+  topics: NonNullable<Request['topics']>,
+  context: RequestContext,
+) {
   const missing = new Set<string>()
   const denied = new Map<string, ErrorName>()
-  if (!config['auto.create.topics.enable'] || !request.allowAutoTopicCreation || isCutOff?.() === true)
-    return { missing: [], denied }
+  if (!config['auto.create.topics.enable'] || isCutOff?.() === true) return { missing: [], denied }
   let creator: RequestContext | undefined
-  for (const { topicId, name } of request.topics ?? []) {
+  for (const { topicId, name } of topics) {
     if (
       topicId !== zeroUuid ||
       name === null ||

@@ -9,13 +9,11 @@ import { type DryRunFlags, permission as mayChange, showPreview } from '../share
 import { withCluster } from '../shared/with-cluster.ts'
 import { exit, Failure, similarName } from '../../common/failure.ts'
 import { print, printJson, say } from '../shared/output.ts'
-import { byUser, describeAcl, parseAcls, principalOf } from './syntax.ts'
+import { byUser, describeAcl, isRole, parseAcls, principalOf } from '../../access/acl-syntax.ts'
 import { whyIneffective } from './ineffective.ts'
 
-const isRun = (words: readonly string[]): boolean => words[1] === 'to' && words[2] === 'run'
-
 async function parseAclArguments(words: readonly string[]): Promise<readonly Omit<Acl, 'permission'>[]> {
-  if (!isRun(words)) return parseAcls(words)
+  if (!isRole(words)) return parseAcls(words)
   return (await import('./application-acls.ts')).programAcls(words)
 }
 
@@ -56,7 +54,8 @@ export async function warnOfUnknownUser(
   say(`There is no user "${user}" with a password yet. ${advice}`)
 }
 
-function warnOfIneffective(acls: readonly Acl[]): void {
+/** Warns about each ACL that can never match. */
+export function warnOfIneffective(acls: readonly Acl[]): void {
   for (const acl of acls) {
     const reason = whyIneffective(acl)
     if (reason !== undefined) say(`samsa: warning: "${describeAcl(acl)}" can never match: ${reason}.`)
@@ -79,7 +78,7 @@ export async function aclList(user: string | undefined, flags: ClientFlags): Pro
 export async function aclRemove(words: readonly string[], flags: DryRunFlags): Promise<void> {
   const [user = ''] = words
   const ofUser = { ...everyAcl, principal: principalOf(user) }
-  const { own, shared } = isRun(words)
+  const { own, shared } = isRole(words)
     ? await (await import('./application-acls.ts')).removableAcls(words)
     : { own: words.length === 1 ? [ofUser] : parseAcls(words), shared: [] }
   return withCluster(flags, async (cluster, timeoutMs) => {

@@ -11,7 +11,7 @@ import type { Graph } from '../../streams/core/graph.ts'
 import { routedTopics } from './routed-topics.ts'
 import { say } from '../shared/output.ts'
 import { loadPrograms } from '../stream/load-program.ts'
-import { parseHost, principalOf } from './syntax.ts'
+import { parseHost, principalOf } from '../../access/acl-syntax.ts'
 import { upstreamOf } from '../../streams/core/upstream-time.ts'
 import { isIntermediate, type Statement } from '../../../sql/syntax.ts'
 

@@ -1,5 +1,6 @@
 /** Registers `samsa chaos` and its subcommands. */
 import type { CliCommand } from '../shared/base-command.ts'
+import { hiddenHeading } from '../shared/help.ts'
 import { declareChaosApp } from './application-flags.ts'
 import { declareClients } from './client-flags.ts'
 import {
@@ -35,10 +36,11 @@ export function addChaos(program: CliCommand): void {
 /** The headings of the help in their order, each with the function that adds its commands other than faults. */
 const sections: Readonly<Record<string, ((chaos: CliCommand) => void) | undefined>> = {
   'Common commands': addCommon,
-  Processes: addResume,
+  Processes: addRepairs,
   Network: undefined,
-  Disks: addBackup,
+  Disks: undefined,
   'Clients and histories': addOthers,
+  [hiddenHeading]: addHidden,
 }
 
 const loadDisks = () => import('./disk-faults.ts')
@@ -80,33 +82,29 @@ function addFault(chaos: CliCommand, kind: FaultKind): unknown {
 }
 
 function addCommon(chaos: CliCommand): void {
-  declareStart(chaos).handler(loadRepair, 'start')
   declareAct(chaos, 'heal')
+    .summary('undo every fault with --all')
     .description('remove all disk, clock, network and client faults')
     .argument('[nodes...]', `${targets} (default: all)`)
     .option('--all', 'undo every fault of the cluster: also resume paused nodes, and start nodes that are down')
-    .examples('samsa chaos heal', 'samsa chaos heal 2', 'samsa chaos heal --all')
+    .examples('samsa chaos heal --all', 'samsa chaos heal', 'samsa chaos heal 2')
     .handler(async () => (await loadFaults()).chaosHeal)
   declareChaosRun(chaos).handler(async () => (await import('./run.ts')).chaosRun)
   declareChaosApp(chaos).handler(async () => (await import('./application.ts')).chaosApplication)
 }
 
-function addResume(chaos: CliCommand): void {
+function addRepairs(chaos: CliCommand): void {
+  declareStart(chaos).handler(loadRepair, 'start')
   declareSignal(chaos, 'resume', 'resume paused nodes (SIGCONT)', 'samsa chaos resume 2').handler(loadRepair, 'resume')
 }
 
-function addBackup(chaos: CliCommand): void {
+function addHidden(chaos: CliCommand): void {
   declareAct(chaos, 'backup')
     .summary('back up node data for a rollback')
     .description('back up node data for "samsa chaos rollback"; running nodes are paused during the copy')
     .argument('<nodes...>', targets)
     .examples('samsa chaos backup 3')
     .handler(async () => (await loadDisks()).chaosBackup)
-}
-
-function addOthers(chaos: CliCommand): void {
-  declareTrigger(chaos).handler(async () => (await import('./trigger.ts')).chaosAt)
-  declareShrink(chaos).handler(async () => (await import('./shrink.ts')).chaosShrink)
   chaos
     .command('check')
     .description('check the history of a chaos run again')
@@ -117,4 +115,9 @@ function addOthers(chaos: CliCommand): void {
     .option('--verbose', 'on failure, show details')
     .examples('samsa chaos check .samsa/chaos/20260131T120000-seed-7.jsonl')
     .handler(async () => (await import('./check.ts')).chaosCheck)
+}
+
+function addOthers(chaos: CliCommand): void {
+  declareTrigger(chaos).handler(async () => (await import('./trigger.ts')).chaosAt)
+  declareShrink(chaos).handler(async () => (await import('./shrink.ts')).chaosShrink)
 }

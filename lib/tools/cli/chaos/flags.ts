@@ -2,11 +2,11 @@
 import { steps } from '../../../common/request-steps.ts'
 import { commonActions } from '../../chaos/core/application/crash-points.ts'
 import { anomalyKinds } from '../../chaos/core/anomaly.ts'
-import { workloadKinds } from '../../chaos/core/events.ts'
+import { type WorkloadKind, workloadKinds } from '../../chaos/core/events.ts'
 import { defaultRunKinds, diskLossKinds, runDefaults } from '../../chaos/core/schedule.ts'
 import type { ProcessAction } from '../../local-chaos/node-actions.ts'
 import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
-import { integer } from '../../common/values.ts'
+import { integer, InvalidValue } from '../../common/values.ts'
 import { seconds } from '../shared/parsers.ts'
 import { type FaultKind, faultOptionFlags, faultTable, optionsOfFault } from '../../../common/fault-table.ts'
 import { junitOption, reportOption } from './report-flags.ts'
@@ -98,6 +98,13 @@ export const declareTrigger = (chaos: CliCommand) =>
 
 export type TriggerFlags = FlagsOf<typeof declareTrigger>
 
+/** Parses a workload. The help omits "groups" and "admin", which are the two halves of "engine". */
+function workloadKind(text: string): WorkloadKind {
+  const kind = workloadKinds.find((known) => known === text)
+  if (kind === undefined) throw new InvalidValue('Allowed choices are records, transactions, mixed, engine.')
+  return kind
+}
+
 /** Declares a command with the options of the checked load. */
 const declareLoad = (chaos: CliCommand, name: string) =>
   chaos
@@ -109,10 +116,10 @@ const declareLoad = (chaos: CliCommand, name: string) =>
     .addOption(
       new Option(
         '--workload <kind>',
-        '"transactions" also copies the records through chains of transactions; "mixed" adds tenants with many kinds of load; "groups" adds consumer groups; "admin" adds concurrent administration; "engine" adds both',
+        '"transactions" also copies the records through chains of transactions; "mixed" adds tenants with many kinds of load; "engine" adds consumer groups and concurrent administration',
       )
-        .choices(workloadKinds)
-        .default('records'),
+        .argParser(workloadKind)
+        .default<WorkloadKind>('records'),
     )
     .option(
       '--rate <count>',

@@ -1,4 +1,5 @@
 /** `samsa chaos shrink`: removes faults from a failing script, and measures how often the result fails. */
+import { longestTimeoutMs } from '../../../common/time-text.ts'
 import { mkdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { duration, plural } from '../../../common/quantities.ts'
@@ -82,7 +83,7 @@ async function shrink(all: readonly number[], suspect: number | undefined, trial
   const stop = new AbortController()
   const endSearch = new AbortController()
   const interrupt = (): void => [stop, endSearch].forEach((controller) => controller.abort())
-  const budgetMs = Math.min(flags.budget * 1000, 2 ** 31 - 1)
+  const budgetMs = Math.min(flags.budget * 1000, longestTimeoutMs)
   const timers = [setTimeout(() => endSearch.abort(), searchShare * budgetMs), setTimeout(interrupt, budgetMs)]
   for (const name of terminationSignals) process.once(name, interrupt)
   try {

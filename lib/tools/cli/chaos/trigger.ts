@@ -1,4 +1,5 @@
 /** `samsa chaos at`: injects a fault into the next matching requests. */
+import { longestTimeoutMs } from '../../../common/time-text.ts'
 import { spawn } from 'node:child_process'
 import { setTimeout as delay } from 'node:timers/promises'
 import { ResponseError } from '../../../client/errors.ts'
@@ -33,7 +34,7 @@ export async function chaosAt(name: string, flags: TriggerFlags): Promise<number
     throw error instanceof ResponseError ? faultFailure(error, state.dir) : error
   })
   const interrupt = onInterrupt(() => trigger.cancel(), terminationSignals)
-  const timer = setTimeout(() => trigger.cancel(), Math.min(timeout * 1000, 2 ** 31 - 1))
+  const timer = setTimeout(() => trigger.cancel(), Math.min(timeout * 1000, longestTimeoutMs))
   if (flags.background === true) process.send?.('armed')
   else say(`Waiting up to ${timeout} s for ${plural(times, 'request')} at ${point}…`)
   const hit = await trigger.done.finally(() => clearTimeout(timer))

@@ -4,7 +4,6 @@ import { defaultRunKinds } from '../../chaos/core/schedule.ts'
 import { listGroups } from '../../../client/admin/groups.ts'
 import { readState } from '../../local-cluster/cluster-state.ts'
 import { usageFailure } from '../../common/failure.ts'
-import { aliasesHeading } from '../shared/help.ts'
 import { defaultDir } from '../../local-cluster/cluster-files.ts'
 import { selectorWords } from '../../chaos/selectors.ts'
 import { print } from '../shared/output.ts'
@@ -104,7 +103,6 @@ function commandsOf(command: Command): Suggestion[] {
   return command
     .createHelp()
     .visibleCommands(command)
-    .filter((subcommand) => subcommand.helpGroup() !== `${aliasesHeading}:`)
     .map((subcommand) => [subcommand.name(), subcommand.summary() || subcommand.description()])
 }
 

@@ -1,5 +1,5 @@
 /** `samsa config …` */
-import type { ConfigDescribeFlags } from './flags.ts'
+import type { ConfigChangeFlags, ConfigDescribeFlags } from './flags.ts'
 import { plainConfigValue } from '../../../common/config-value.ts'
 import {
   alterConfigs,
@@ -10,14 +10,18 @@ import {
 } from '../../../client/admin/configs.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { controllerOnlyConfigs } from '../../../config/controller-configs.ts'
-import { type DryRunFlags, showPreview, modeOf } from '../shared/dry-run.ts'
-import { withCluster } from '../shared/with-cluster.ts'
+import { showPreview, modeOf } from '../shared/dry-run.ts'
+import { reportFailures, withCluster } from '../shared/with-cluster.ts'
 import { exit, Failure, failureOf, usageFailure } from '../../common/failure.ts'
 import { print, printJson, say, styled, table } from '../shared/output.ts'
-import { type Action, runChange } from '../../common/change.ts'
+import { type Action, forEachResource, runChange } from '../../common/change.ts'
 import { readBackConfigs } from '../shared/stored-configs.ts'
 import { validateConfigName } from '../../topic-changes/config-values.ts'
-import { ResponseError } from '../../../client/errors.ts'
+import { ClientError, ResponseError } from '../../../client/errors.ts'
+import { plural } from '../../../common/quantities.ts'
+import { confirm } from '../shared/confirm.ts'
+import { isPattern, selectTopics } from '../topic/selection.ts'
+import { warnOfMinIsr } from '../topic/warnings.ts'
 
 /** Parses `topic NAME`, `group NAME`, `broker ID` or `cluster` (the default of all brokers). */
 function parseResource(words: readonly string[]): {
@@ -113,7 +117,7 @@ async function controllerNotes(
 }
 
 /** Sets configs. */
-export async function configSet(words: readonly string[], flags: DryRunFlags): Promise<void> {
+export async function configSet(words: readonly string[], flags: ConfigChangeFlags): Promise<number> {
   const { resource, rest } = parseResource(words)
   const changes = rest.map((word) => {
     const separator = word.indexOf('=')
@@ -126,7 +130,7 @@ export async function configSet(words: readonly string[], flags: DryRunFlags): P
 }
 
 /** Resets configs to their defaults. */
-export async function configUnset(words: readonly string[], flags: DryRunFlags): Promise<void> {
+export async function configUnset(words: readonly string[], flags: ConfigChangeFlags): Promise<number> {
   const { resource, rest } = parseResource(words)
   if (rest.length === 0) throw usageFailure('there is nothing to unset.', 'Add one or more config names.')
   return change(
@@ -136,36 +140,76 @@ export async function configUnset(words: readonly string[], flags: DryRunFlags):
   )
 }
 
-async function change(resource: ConfigResource, requested: readonly ConfigChange[], flags: DryRunFlags): Promise<void> {
+function change(given: ConfigResource, requested: readonly ConfigChange[], flags: ConfigChangeFlags): Promise<number> {
   return withCluster(flags, async (cluster, timeoutMs) => {
-    const unknown = await unknownResets(cluster, resource, requested, timeoutMs)
-    const send =
-      (validateOnly: boolean): Action =>
-      () =>
-        alterConfigs(cluster, resource, requested, timeoutMs, validateOnly).catch((error: unknown) => {
-          throw failureFor(resource, error)
-        })
-    const stage = { part: 'configs', names: [resource.name], isIrreversible: false, isAtomic: true }
-    const [failure] = (
-      await runChange([{ ...stage, validate: send(true), perform: send(false) }], modeOf(flags))
-    ).values()
-    if (failure !== undefined) throw failure
-    const changes = flags.dryRun === true ? requested : await readBackConfigs(cluster, resource, requested, timeoutMs)
-    const json = { type: resource.type, name: resource.name, changed: changes }
-    if (flags.dryRun === true) {
-      const would = changes.map(({ name, value }) =>
-        value === null ? `unset ${name} for ${nameOf(resource)}.` : `set ${name}=${value} for ${nameOf(resource)}.`,
+    const selection =
+      given.type === 'topic' && isPattern(given.name)
+        ? await selectTopics(cluster, [given.name], {}, timeoutMs)
+        : undefined
+    const names = selection?.names ?? [given.name]
+    if (selection !== undefined && flags.dryRun !== true && flags.yes !== true)
+      await confirm(
+        `change the configs of ${plural(names.length, 'topic')}: ${names.join(', ')}`,
+        'Add --yes to change them.',
+        flags,
       )
-      showPreview({ json, would, notChecked: [] }, flags)
-    } else if (flags.json === true) printJson(json)
-    else
-      for (const { name, value } of changes)
-        if (unknown.includes(name)) print(`${name} is not set for ${nameOf(resource)}.`)
-        else
-          print(
-            value === null ? `Unset ${name} for ${nameOf(resource)}.` : `Set ${name}=${value} for ${nameOf(resource)}.`,
-          )
+    const resourceOf = (name: string): ConfigResource => ({ ...given, name })
+    const unknown = await unknownResets(cluster, resourceOf(names[0] ?? ''), requested, timeoutMs)
+    const send = (validateOnly: boolean): Action =>
+      forEachResource((name) =>
+        alterConfigs(cluster, resourceOf(name), requested, timeoutMs, validateOnly).catch((error: unknown) => {
+          throw error instanceof ClientError ? error : failureFor(resourceOf(name), error)
+        }),
+      )
+    const stage = { part: 'configs', names, isIrreversible: false, isAtomic: true }
+    const rejected = await runChange([{ ...stage, validate: send(true), perform: send(false) }], modeOf(flags))
+    const [failure] = rejected.values()
+    if (failure !== undefined && selection === undefined) throw failure
+    const results: Result[] = []
+    for (const resource of names.filter((name) => !rejected.has(name)).map(resourceOf))
+      results.push({
+        resource,
+        changes: flags.dryRun === true ? requested : await readBackConfigs(cluster, resource, requested, timeoutMs),
+      })
+    const topics = results.map(({ resource }) => resource.name)
+    const configs = Object.fromEntries(requested.flatMap(({ name, value }) => (value === null ? [] : [[name, value]])))
+    if (given.type === 'topic')
+      await warnOfMinIsr(
+        cluster,
+        topics.map((name) => ({ name, configs })),
+        timeoutMs,
+      )
+    const matches = selection && { topics, incomplete: selection.incomplete }
+    show(
+      { type: given.type, name: given.name, changed: results[0]?.changes ?? [], ...matches },
+      results,
+      unknown,
+      flags,
+    )
+    return reportFailures([...rejected.values()], flags)
   })
+}
+
+/** The changes of one resource, with the values that the cluster reports. */
+interface Result {
+  readonly resource: ConfigResource
+  readonly changes: readonly ConfigChange[]
+}
+
+function show(json: object, results: readonly Result[], unknown: readonly string[], flags: ConfigChangeFlags): void {
+  const all = results.flatMap(({ resource, changes }) =>
+    changes.map((entry) => ({ ...entry, owner: nameOf(resource) })),
+  )
+  if (flags.dryRun === true) {
+    const would = all.map(({ name, value, owner }) =>
+      value === null ? `unset ${name} for ${owner}.` : `set ${name}=${value} for ${owner}.`,
+    )
+    showPreview({ json, would, notChecked: [] }, flags)
+  } else if (flags.json === true) printJson(json)
+  else
+    for (const { name, value, owner } of all)
+      if (unknown.includes(name)) print(`${name} is not set for ${owner}.`)
+      else print(value === null ? `Unset ${name} for ${owner}.` : `Set ${name}=${value} for ${owner}.`)
 }
 
 /** Returns the configs to reset that the resource does not have. Throws Failure for a misspelled topic config. */

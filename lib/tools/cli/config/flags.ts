@@ -1,7 +1,7 @@
 /** Declares the arguments and flags of `samsa config`, and their parsed types. */
 import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
 
-export const resource = '"topic NAME", "group NAME", "broker ID" or "cluster"'
+const resource = '"topic NAME", "group NAME", "broker ID" or "cluster"'
 
 export const declareConfigDescribe = (config: CliCommand) =>
   config
@@ -17,3 +17,14 @@ export const declareConfigDescribe = (config: CliCommand) =>
     )
 
 export type ConfigDescribeFlags = FlagsOf<typeof declareConfigDescribe>
+
+export const declareConfigChange = (config: CliCommand, name: string, description: string, words: string) =>
+  config
+    .command(name)
+    .description(description)
+    .argument('<what...>', `${resource}, then ${words}; a topic can be a pattern in quotes`)
+    .option('-y, --yes', 'do not ask for confirmation when a pattern is used')
+    .dryRunOption()
+    .clientOptions()
+
+export type ConfigChangeFlags = FlagsOf<typeof declareConfigChange>

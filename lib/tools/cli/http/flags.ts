@@ -1,5 +1,4 @@
 /** Declares the arguments and flags of `samsa http`, and their parsed types. */
-import { webUiChoice } from '../shared/choice-help.ts'
 import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
 import { distinct, names } from '../shared/parsers.ts'
 import { integer } from '../../common/values.ts'
@@ -23,7 +22,7 @@ export const declareHttp = (program: CliCommand) =>
     .option('--with-profile <names>', 'further clusters to which the web UI can switch', names)
     .option(...registryOption)
     .clientOptions()
-    .note(webUiChoice)
+    .note('"samsa ui" accepts the same flags, but uses a free port by default.')
     .examples(
       'samsa http --bootstrap kafka:9092',
       'samsa http --bootstrap kafka:9094 --login --command-config tls.properties',

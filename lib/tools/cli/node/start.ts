@@ -20,6 +20,7 @@ import { exit, Failure, failureOfLines, usageFailure } from '../../common/failur
 import { readBytes } from '../../common/input.ts'
 import { wasDeleted } from '../../local-cluster/orphans.ts'
 import { parseInitialVoters } from '../../local-cluster/node-config.ts'
+import { watchGate } from '../../local-cluster/declaration-gate.ts'
 import { markReady } from '../../local-cluster/ready-mark.ts'
 import { hasProcessTable } from '../../../platform/process-table.ts'
 import { onServiceTermination, reportAborts } from '../../../platform/signals.ts'
@@ -76,7 +77,7 @@ export async function nodeStart(flags: StartFlags): Promise<void> {
       onFailure: (error) => exitAfterFailure(error, logFile),
       ownsProcess: true,
       ...(initialVoters === undefined ? {} : { initialVoters }),
-      ...(flags.background === true ? { runChaos, chaosNews } : {}),
+      ...(flags.background === true ? { runChaos, chaosNews, awaitsDeclaredTopics: watchGate('.') } : {}),
     })
     // Unlike `node.dataDir`, this path is relative for a background node, whose cluster directory may be renamed.
     void directoryLoss(dataDirOf(config)).then((error) => exitAfterFailure(error, logFile))

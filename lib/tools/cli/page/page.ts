@@ -1,4 +1,4 @@
-/** `samsa page`: prints the URL of a local cluster's web UI. */
+/** `samsa ui`: prints the URL of a local cluster's web UI. */
 import type { DirFlags } from '../shared/base-command.ts'
 import { exit, Failure } from '../../common/failure.ts'
 import { print, printJson, say, styled } from '../shared/output.ts'

@@ -1,5 +1,5 @@
 /** `samsa quota …` */
-import { type EntityQuotas, listQuotas, type QuotaEntity, setQuotas } from '../../../client/admin/quotas.ts'
+import { type EntityQuotas, listQuotas, setQuotas } from '../../../client/admin/quotas.ts'
 import { listThrottledClients } from '../../../client/admin/throttled-clients.ts'
 import { duration } from '../../../common/quantities.ts'
 import type { ClientFlags } from '../shared/base-command.ts'
@@ -8,7 +8,15 @@ import { withCluster } from '../shared/with-cluster.ts'
 import { exit, Failure } from '../../common/failure.ts'
 import { print, printJson, say } from '../shared/output.ts'
 import { warnOfUnknownUser } from '../acl/acl.ts'
-import { describeEntity, describeQuotas, limitWord, parseLimits, parseQuotas } from './syntax.ts'
+import {
+  byEntity,
+  describeQuotas,
+  entityKey,
+  limitWord,
+  parseLimits,
+  parseQuotas,
+  quotasJson,
+} from '../../access/quota-syntax.ts'
 
 /** Sets quotas. */
 export async function quotaSet(words: readonly string[], flags: DryRunFlags): Promise<void> {
@@ -46,7 +54,9 @@ export async function quotaList(flags: ClientFlags): Promise<void> {
 export async function quotaRemove(words: readonly string[], flags: DryRunFlags): Promise<void> {
   const { entity, keys } = parseLimits(words)
   return withCluster(flags, async (cluster, timeoutMs) => {
-    const existing = (await listQuotas(cluster, timeoutMs)).find((entry) => isSame(entry.entity, entity))
+    const existing = (await listQuotas(cluster, timeoutMs)).find(
+      (entry) => entityKey(entry.entity) === entityKey(entity),
+    )
     const values = (existing?.values ?? []).filter(({ key }) => keys.length === 0 || keys.includes(key))
     if (values.length === 0)
       throw new Failure(exit.notFound, `there is no quota "${words.join(' ')}".`, {
@@ -62,24 +72,8 @@ function preview(verb: 'set' | 'remove', quotas: EntityQuotas, flags: DryRunFlag
   showPreview({ json: toJson([quotas]), would: [`${verb}: ${describeQuotas(quotas)}`], notChecked: [] }, flags)
 }
 
-function isSame(one: QuotaEntity, other: QuotaEntity): boolean {
-  const textOf = (entity: QuotaEntity): string =>
-    JSON.stringify(entity.map(({ entityType, entityName }) => [entityType, entityName]).sort())
-  return textOf(one) === textOf(other)
-}
-
-function byEntity(one: EntityQuotas, other: EntityQuotas): number {
-  return describeEntity(one.entity) < describeEntity(other.entity) ? -1 : 1
-}
-
-/** Converts quotas to JSON, using Kafka's entity types and quota keys. */
 function toJson(quotas: readonly EntityQuotas[]): object {
-  return {
-    quotas: quotas.map(({ entity, values }) => ({
-      entity: Object.fromEntries(entity.map(({ entityType, entityName }) => [entityType, entityName])),
-      values: Object.fromEntries(values.map(({ key, value }) => [key, value])),
-    })),
-  }
+  return { quotas: quotas.map(quotasJson) }
 }
 
 function show(quotas: readonly EntityQuotas[], { json }: ClientFlags, before: string): void {

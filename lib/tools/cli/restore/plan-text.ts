@@ -5,8 +5,8 @@ import type { ConfigDefinition } from '../../../config/define.ts'
 import { type ConfigDelta, configDeltas } from '../../backup/restore/config-deltas.ts'
 import type { RestorePlan } from '../../backup/restore/plan.ts'
 import type { PlannedTopic } from '../../backup/restore/topics.ts'
-import { describeAcl } from '../acl/syntax.ts'
-import { describeQuotas } from '../quota/syntax.ts'
+import { describeAcl } from '../../access/acl-syntax.ts'
+import { describeQuotas } from '../../access/quota-syntax.ts'
 
 const pastTense = { create: 'Created', fill: 'Filled', set: 'Set', add: 'Added', skip: 'Skipped' } as const
 

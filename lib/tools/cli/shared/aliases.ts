@@ -32,10 +32,10 @@ const synonyms: Readonly<Record<string, string>> = {
   'console-consumer': 'consume',
   start: 'up',
   stop: 'down',
-  ui: 'page',
-  open: 'page',
-  web: 'page',
-  dashboard: 'page',
+  page: 'ui',
+  open: 'ui',
+  web: 'ui',
+  dashboard: 'ui',
 }
 
 /** The default command for each of these words when no subcommand follows. */
@@ -63,7 +63,7 @@ const subcommandSynonyms: Readonly<Record<string, readonly string[]>> = {
 
 const topicCommand = (name: string): string => `Use "samsa topic ${name}" for a topic.`
 
-const singleNodeAdvice = 'For one node of a local cluster, use "samsa chaos stop NODE" and "samsa chaos start NODE".'
+const singleNodeAdvice = 'For one node of a local cluster, use "samsa node stop NODE" and "samsa node restart NODE".'
 
 /** Advice for ambiguous words that could mean several commands. */
 const advice: Readonly<Record<string, string>> = {
@@ -79,9 +79,7 @@ const advice: Readonly<Record<string, string>> = {
   health: 'Use "samsa status".',
   'cluster health': 'Use "samsa status".',
   'cluster status': 'Use "samsa status".',
-  'node stop': singleNodeAdvice,
-  'node restart': singleNodeAdvice,
-  'node kill': singleNodeAdvice,
+  'node kill': 'Use "samsa chaos kill NODE", or "samsa node stop NODE" for a graceful shutdown.',
   nodes: 'Use "samsa status".',
   brokers: 'Use "samsa cluster describe".',
 }
@@ -163,7 +161,7 @@ export function normalizeArguments(program: Command, typed: readonly string[]): 
   const isAlone = Object.hasOwn(alone, lastName) && (rest.length === 0 || /^\d/.test(unknown))
   if (isAlone) return [...(alone[lastName] ?? []), ...early, ...rest]
   rejectMisuse(path.join(' '), unknown, [...early, ...rest])
-  if (path[0] === 'page') return pageOrConsole([...early, ...rest])
+  if (path[0] === 'ui') return pageOrServer(command, [...early, ...rest])
   const options = declaredOptions(command, path.join(' '), [...early, ...rest])
   return isKafkaTool ? withKafkaDefaults(path, withoutKafkaProperties(path.join(' '), options)) : [...path, ...options]
 }
@@ -181,10 +179,13 @@ function rejectMisuse(name: string, next: string, words: readonly string[]): voi
     )
 }
 
-/** `samsa ui` prints the URL of a local cluster, and runs `samsa http` for any other cluster. */
-function pageOrConsole(typed: readonly string[]): readonly string[] {
+/** `samsa ui` prints the URL of a local cluster, and runs `samsa http` if it has a flag that only the server has. */
+function pageOrServer(page: Command, typed: readonly string[]): readonly string[] {
   const words = typed.flatMap((word) => (word.startsWith('--profile=') ? flagAndValue(word) : word))
-  if (!words.some((word) => /^(--profile$|-b|--bootstrap)/.test(word))) return ['page', ...words]
+  const has = (command: Command | undefined, word: string): boolean =>
+    command?.options.some(({ long, short }) => long === flagAndValue(word)[0] || short === word.slice(0, 2)) === true
+  const server = page.parent?.commands.find((command) => command.name() === 'http')
+  if (!words.some((word) => has(server, word) && !has(page, word))) return ['ui', ...words]
   const first = words.indexOf('--profile')
   return [
     'http',

@@ -13,7 +13,7 @@ import { integer } from '../../common/values.ts'
 import { seconds } from './parsers.ts'
 import type { ComputedFlags } from '../target/resolve.ts'
 import { setClosedOutputRule } from './closed-output.ts'
-import { closedOutputRule, effectOnCluster, outputKind } from './effects.ts'
+import { closedOutputRule, effectOnCluster, effects, outputKind } from './effects.ts'
 import { setOutputKind } from './json-result.ts'
 
 /** A command builder. Each call extends the types of the arguments and flags that the handler receives. */
@@ -201,7 +201,7 @@ export class SamsaCommand extends Command {
       const flags = { ...this.opts<ClientFlags>(), ...this.#directoryFlags() }
       const invocation = { ...flags, operands: this.args }
       setClosedOutputRule(closedOutputRule(name, invocation))
-      setOutputKind(outputKind(name, invocation))
+      setOutputKind(outputKind(name, invocation), effects[name] === 'reads' ? 'query' : 'other')
       const run = (await load()) as (...args: readonly unknown[]) => Promise<number | undefined>
       const work = async (given: ClientFlags) => (await run(...first, ...args.slice(0, -2), given)) ?? exit.ok
       if (name.startsWith('chaos ') && effectOnCluster(name, invocation) === 'destroys')

@@ -52,7 +52,12 @@ export async function requireController(
 ): Promise<Exclude<QuorumHealth, { kind: 'noLeader' }>> {
   const health = await quorumHealth(cluster, 'recent', timeoutMs)
   if (health.kind !== 'noLeader') return health
-  throw new Failure(exit.unreachable, noControllerText(health.reason), {
+  throw noControllerFailure(health.reason)
+}
+
+/** Returns the failure of a command whose result would be stale without an active controller. */
+export function noControllerFailure(reason: string): Failure {
+  return new Failure(exit.unreachable, noControllerText(reason), {
     advice: 'The state of brokers and partitions is unknown until a majority of the voters is running.',
   })
 }

@@ -37,7 +37,7 @@ const destroys = (parent: string, ...names: readonly string[]) => all<Effect>('d
 export const effects: Readonly<Record<string, Rule<Effect>>> = {
   // The keys of `watch` change only a local cluster, which no profile protects.
   ...reads('', 'events', 'watch'),
-  ...reads('', 'status', 'logs', 'sql', 'explain', 'ps', 'page', 'top', 'dump', 'lag', 'completion', 'complete'),
+  ...reads('', 'status', 'logs', 'sql', 'explain', 'ps', 'ui', 'top', 'dump', 'lag', 'completion', 'complete'),
   ...changes('', 'up', 'restart', 'exec', 'fixture', 'produce'),
   http: 'serves',
   consume: ({ group, shareGroup }) => ((group ?? shareGroup) === undefined ? 'reads' : 'changes'),
@@ -80,7 +80,7 @@ export const effects: Readonly<Record<string, Rule<Effect>>> = {
   ...reads('mirror', 'status'),
   ...changes('mirror', 'run', 'cutover'),
   ...destroys('mirror', 'reset'),
-  ...changes('node', 'start'),
+  ...changes('node', 'start', 'stop', 'restart'),
   ...reads('profile', 'list'),
   ...changes('profile', 'create', 'use'),
   ...destroys('profile', 'delete'),
@@ -158,7 +158,7 @@ export function closedOutputRule(command: string, invocation: Invocation): Close
 /** The commands that print data, or that keep running after they have printed JSON. */
 const streams: Readonly<Record<string, Rule<boolean>>> = {
   ...all(true, '', 'consume', 'sql', 'logs', 'top', 'storage dump', 'log dump', 'stream state', 'stream run'),
-  ...all(true, '', 'connect run', 'mirror run', 'exec', 'fixture', 'http', 'page', 'node start', 'chaos at'),
+  ...all(true, '', 'connect run', 'mirror run', 'exec', 'fixture', 'http', 'ui', 'node start', 'chaos at'),
   ...all<boolean>(({ watch }) => watch === true, '', 'lag', 'group lag'),
   ...all(true, '', 'events', 'watch'),
   up: ({ foreground }) => foreground === true,

@@ -11,10 +11,8 @@ export interface HelpSection {
   readonly isOnFrontPage?: true
 }
 
-/**
- * The heading for the previous names of renamed commands. These names still work, but are not offered as completions.
- */
-export const aliasesHeading = 'Aliases'
+/** The heading of the commands that work and are in the reference, but that neither help nor completion offers. */
+export const hiddenHeading = 'Hidden'
 
 const maxWidth = 120
 /** On a narrow terminal, the description of a long term starts on the next line. */
@@ -31,6 +29,10 @@ export class CliHelp extends Help {
   override helpWidth = helpWidth()
   override minWidthToWrap = 20
   override showGlobalOptions = false
+
+  override visibleCommands(command: Command): Command[] {
+    return super.visibleCommands(command).filter((child) => child.helpGroup() !== `${hiddenHeading}:`)
+  }
 
   /** Omits the arguments of top-level commands, to leave room for their descriptions. */
   override subcommandTerm(command: Command): string {

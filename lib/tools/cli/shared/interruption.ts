@@ -1,6 +1,7 @@
 /** Handles Ctrl-C and termination signals in long-running commands. */
 import { once } from 'node:events'
-import { setTimeout as delay } from 'node:timers/promises'
+import { systemClock } from '../../../common/system-deps.ts'
+import { delay } from '../../../io/delay.ts'
 
 /** Calls `stop` when one of `signals` arrives. A second signal terminates the process as usual. */
 export function onInterrupt(
@@ -33,7 +34,7 @@ export async function* readings<T extends object>(intervalMs: number, read: () =
   const interrupted = once(signal, 'abort').then(() => undefined)
   try {
     while (!signal.aborted) {
-      const pause = delay(intervalMs, undefined, { signal }).catch(() => undefined)
+      const pause = delay(systemClock, intervalMs, signal)
       const value = await Promise.race([interrupted, read()])
       if (value === undefined) return
       yield value
@@ -41,7 +42,6 @@ export async function* readings<T extends object>(intervalMs: number, read: () =
     }
   } finally {
     removeListeners()
-    // Cancel the timer, which would otherwise keep the process alive.
     ended.abort()
   }
 }

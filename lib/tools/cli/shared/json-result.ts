@@ -1,17 +1,25 @@
 /** Adds the failures of a command to its `--json` document, which is therefore held back until the command exits. */
-import { type Failure, kafkaErrorOf } from '../../common/failure.ts'
+import { exit, type Failure, kafkaErrorOf } from '../../common/failure.ts'
 import { withAdvisedCluster } from './advised-commands.ts'
 
 /** A command prints text, one JSON `document`, or a `stream` of JSON that its reader needs immediately. */
 export type OutputKind = 'text' | 'document' | 'stream'
 
 let kind: OutputKind = 'text'
+let resultKeys: readonly string[] | undefined
+let isQuery = false
 let held: unknown
 let failures: Failure[] = []
 
-/** Sets the output of the command that is about to run. */
-export function setOutputKind(next: OutputKind): void {
+/** Sets the output of the command that is about to run. A query is a command that only reads. */
+export function setOutputKind(next: OutputKind, purpose: 'query' | 'other' = 'other'): void {
   kind = next
+  isQuery = purpose === 'query'
+}
+
+/** Declares the keys of the document, which must be known even if the command fails before it has a result. */
+export function setResultKeys(keys: readonly string[] | undefined): void {
+  resultKeys = keys
 }
 
 /** Prints a JSON document as one line, now or at the end of the command. */
@@ -26,14 +34,24 @@ export function recordFailure(failure: Failure): void {
   failures.push(failure)
 }
 
-/** Prints the held document with the failures. A stream or an array has no place for them, so they go to stderr. */
+/** Prints the held document with the failures. They go to stderr unless the result is known to be an object. */
 export function finishJson(): void {
   const failed = { failures: failures.map(failureJson) }
   const hasFailed = failures.length > 0 && kind !== 'text'
-  const fits = kind === 'document' && !Array.isArray(held)
-  write(hasFailed && fits ? { ...(held as object | undefined), ...failed } : held)
+  const fits = kind === 'document' && (held === undefined ? resultKeys !== undefined : !Array.isArray(held))
+  write(hasFailed && fits ? { ...(held as object | undefined), ...unknownResults(), ...failed } : held)
   if (hasFailed && !fits) write(failed, process.stderr)
-  ;[kind, held, failures] = ['text', undefined, []]
+  ;[kind, resultKeys, held, failures] = ['text', undefined, undefined, []]
+}
+
+/** Returns false for each result that is missing, and for each list that a query has left empty because it failed. */
+function unknownResults(): Readonly<Record<string, false>> {
+  const document = held as Readonly<Record<string, unknown>> | undefined
+  const mayHaveMissed =
+    isQuery && failures.some(({ exitCode }) => exitCode === exit.unreachable || exitCode === exit.denied)
+  const isEmpty = (value: unknown): boolean => Array.isArray(value) && value.length === 0
+  const unknown = resultKeys?.filter((key) => document === undefined || (mayHaveMissed && isEmpty(document[key])))
+  return Object.fromEntries(unknown?.map((key) => [key, false]) ?? [])
 }
 
 function failureJson(failure: Failure): object {

@@ -1,6 +1,6 @@
 /** Parsers for arguments and option values. Each throws InvalidValue for invalid input. */
 import { integer, InvalidValue } from '../../common/values.ts'
-import { longDurationMs } from '../../../common/time-text.ts'
+import { longestTimeoutMs, parseDurationMs } from '../../../common/time-text.ts'
 
 /** Parses a whole number with an optional sign. */
 export function signedInteger(text: string): number {
@@ -9,16 +9,9 @@ export function signedInteger(text: string): number {
   throw new InvalidValue('Expected a whole number, such as 100 or -100.')
 }
 
-/** Parses a number greater than 0. */
-export function positiveNumber(text: string): number {
-  const value = Number(text)
-  if (text.trim() !== '' && value > 0 && value < Infinity) return value
-  throw new InvalidValue('Expected a number greater than 0.')
-}
-
 /** Parses a duration into seconds, which is also the unit of a plain number. */
 export function seconds(text: string): number {
-  const ms = longDurationMs(text)
+  const ms = parseDurationMs(text)
   const value = ms === undefined ? Number(text) : ms / 1000
   if (value > 0 && value < Infinity) return value
   throw new InvalidValue('Expected a number of seconds greater than 0, or a duration such as 500ms, 30s or 5m.')
@@ -26,8 +19,8 @@ export function seconds(text: string): number {
 
 /** Parses a duration that a timer can hold into milliseconds, which is also the unit of a plain number. */
 export function milliseconds(text: string): number {
-  const ms = longDurationMs(text)
-  return integer(1, 0x7fffffff)(ms === undefined ? text : String(Math.round(ms)))
+  const ms = parseDurationMs(text)
+  return integer(1, longestTimeoutMs)(ms === undefined ? text : String(Math.round(ms)))
 }
 
 /** Collects integers from repeated options and comma-separated lists. */

@@ -26,7 +26,7 @@ import { runningBrokers } from '../../local-cluster/node-targets.ts'
 import { describeDownNode, downNodes } from '../../local-cluster/readiness.ts'
 import type { Clock } from '../../../common/deps.ts'
 import { resolveTarget, type Target, type TargetFlags } from '../target/resolve.ts'
-import { describeClientFault, toolClientIds } from '../../../common/client-faults.ts'
+import { cliClientId, describeClientFault, toolClientIds } from '../../../common/client-faults.ts'
 import { describeFullDisks } from '../../../common/health/node-conditions.ts'
 
 /** Timeout for querying the active faults of the nodes. */
@@ -89,7 +89,7 @@ export async function withCluster<T>(
   flags: ClientFlags,
   work: (cluster: Cluster, timeoutMs: number) => Promise<T>,
   clock?: Clock,
-  clientId = 'samsa-cli',
+  clientId: string = cliClientId,
 ): Promise<T> {
   const { addresses, origin, state, credentials } = await bootstrapOf(flags)
   if (state !== undefined && addresses === '')
@@ -152,7 +152,7 @@ export async function tryRequest<T>(
     const { addresses, credentials } = await bootstrapOf(flags)
     const times = { connectTimeoutMs: quickMs, requestTimeoutMs: quickMs }
     cluster = new Cluster(
-      { bootstrap: parseAddresses(addresses), clientId: 'samsa-cli', ...times },
+      { bootstrap: parseAddresses(addresses), clientId: cliClientId, ...times },
       await credentials(),
     )
     return await request(cluster, quickMs)

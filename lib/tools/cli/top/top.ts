@@ -6,7 +6,7 @@ import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { requireState } from '../../local-cluster/cluster-state.ts'
 import { bytes, count, duration } from '../../../common/quantities.ts'
 import { fittingTable, print, printJson, redraw } from '../shared/output.ts'
-import { limitWord } from '../quota/syntax.ts'
+import { limitWord } from '../../access/quota-syntax.ts'
 import { adminUser } from '../../local-cluster/security-files.ts'
 import { passwordOf } from '../user/settings.ts'
 import {

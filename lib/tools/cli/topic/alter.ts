@@ -14,6 +14,7 @@ import { readBackConfigs } from '../shared/stored-configs.ts'
 import { reportFailures, withCluster } from '../shared/with-cluster.ts'
 import type { TopicAlterFlags } from './flags.ts'
 import { replicationFactorOf, topicJson } from './format.ts'
+import { warnOfMinIsr } from './warnings.ts'
 import { selectTopics } from './selection.ts'
 
 /** Adds partitions to topics, and changes their replication factor and configs. */
@@ -34,6 +35,12 @@ export async function topicAlter(words: readonly string[], flags: TopicAlterFlag
     const before = await topicsByName(cluster, names, timeoutMs)
     const rejected = await runChange(stagesOf(cluster, [...before.values()], flags, timeoutMs), modeOf(flags))
     const altered = names.filter((name) => !rejected.has(name))
+    const requested = { replicas: flags.replicationFactor, configs: Object.fromEntries(flags.config ?? []) }
+    await warnOfMinIsr(
+      cluster,
+      altered.map((name) => ({ name, ...requested })),
+      timeoutMs,
+    )
     if (flags.dryRun === true) {
       const would = altered.flatMap((name) => previewOf(name, before.get(name), flags))
       showPreview({ json: { topics: altered, incomplete }, would, notChecked: [] }, flags)

@@ -12,26 +12,39 @@ import { exit, type Failure } from '../../common/failure.ts'
 import { plural } from '../../../common/quantities.ts'
 import { print, printJson, say } from '../shared/output.ts'
 import { reportFailures, withCluster } from '../shared/with-cluster.ts'
+import type { RoleReader } from '../../topics-file/read-access.ts'
+import { warnOfMinIsr } from './warnings.ts'
 import { planTable } from './plan-text.ts'
 import { viewTopics, type View } from '../../../client/admin/views.ts'
 import { noteGap } from '../shared/incomplete.ts'
 import { isHiddenTopic } from '../../../common/topic-names.ts'
 
+const loadAccess = () => import('./access.ts')
+
+const readRole: RoleReader = async (words) => (await import('../acl/application-acls.ts')).programAcls(words)
+
 /** Prints the changes that the files require, and applies them. */
 export async function topicApply(files: readonly string[], flags: TopicApplyFlags): Promise<number> {
-  const declared = await readTopicsFiles(files)
+  const { topics: declared, access: declaredAccess } = await readTopicsFiles(files, readRole)
   return withCluster(flags, async (cluster, timeoutMs) => {
     const isDryRun = flags.dryRun === true
     const options = { prune: flags.prune, wait: flags.wait }
     const plan = await planFor(cluster, declared, { ...options, warn }, timeoutMs)
+    const access =
+      declaredAccess && (await (await loadAccess()).planAccessChange(cluster, declaredAccess, flags, timeoutMs))
     const { steps } = plan
+    const count = steps.length + (access?.count ?? 0)
     if (flags.json !== true && steps.length > 0) print(planTable(steps))
+    if (flags.json !== true && access !== undefined && access.count > 0) print(access.table)
     printWarnings(plan)
     const { visible: undeclared, gap } = await undeclaredTopics(cluster, declared, timeoutMs)
     const isCopying =
       !isDryRun && (plan.awaited.length > 0 || steps.some((step) => step.kind === 'replicas' && step.to > step.from))
     if (isCopying && flags.wait) say('Waiting for the new replicas; "samsa reassign status" shows the progress.')
     const failed = await executePlan(cluster, declared, plan, timeoutMs, isDryRun)
+    await warnOfMinIsr(cluster, changedTopics(declared, steps, failed), timeoutMs)
+    // The topics come first, so that an application that gains access cannot create one with other settings.
+    const failures = [...failuresOf(failed), ...(isDryRun ? [] : ((await access?.execute()) ?? []))]
     const errors = failed.map(({ topic, failure }) => ({ name: topic, message: failure.message }))
     if (flags.json === true)
       printJson({
@@ -41,16 +54,18 @@ export async function topicApply(files: readonly string[], flags: TopicApplyFlag
         undeclared,
         outdatedSchemas: plan.outdatedSchemas,
         incomplete: gap?.message,
+        ...access?.json,
       })
-    else if (steps.length === 0 && failed.length === 0) say('All topics already match the files.')
+    else if (count + failures.length === 0)
+      say(access === undefined ? 'All topics already match the files.' : 'The cluster already matches the files.')
     else if (isDryRun) say('Nothing was changed, because of --dry-run.')
-    else if (failed.length === 0) say(`Done: ${plural(steps.length, 'change')}.`)
+    else if (failures.length === 0) say(`Done: ${plural(count, 'change')}.`)
     if (flags.json !== true && undeclared.length > 0)
       say(`Not in the files, and left unchanged: ${isDryRun ? enumeration(undeclared) : shortList(undeclared)}.`)
     if (isDryRun) noteGap(gap)
     if (isCopying && !flags.wait) say('New replicas are being copied; "samsa reassign status" shows the progress.')
-    if (failed.length > 0) return reportFailures(failuresOf(failed), flags)
-    return isDryRun && steps.length > 0 ? exit.conflict : exit.ok
+    if (failures.length > 0) return reportFailures(failures, flags)
+    return isDryRun && count > 0 ? exit.conflict : exit.ok
   })
 }
 
@@ -60,7 +75,7 @@ export async function topicApply(files: readonly string[], flags: TopicApplyFlag
  * returns the exit code.
  */
 export async function prepareTopics(file: string): Promise<(dir: string, timeout: number) => Promise<number>> {
-  const declared = await readTopicsFiles([file])
+  const { topics: declared, access } = await readTopicsFiles([file], readRole)
   return (dir, timeout) => {
     const flags = { dir, timeout, isDirNamed: true, prefersLocal: true }
     return withCluster(flags, async (cluster, timeoutMs) => {
@@ -70,7 +85,11 @@ export async function prepareTopics(file: string): Promise<(dir: string, timeout
         say(
           `Using only ${plural(brokers.length, 'replica')} for ${shortList(tooMany.map(({ name }) => name))}: the cluster has ${plural(brokers.length, 'broker')}.`,
         )
-      return reportFailures(await applyTopics(cluster, declared, brokers.length, timeoutMs, { wait: true }), flags)
+      const failures = await applyTopics(cluster, declared, brokers.length, timeoutMs, { wait: true })
+      if (access === undefined) return reportFailures(failures, flags)
+      const { fittedAccess, planAccessChange } = await loadAccess()
+      const change = await planAccessChange(cluster, await fittedAccess(cluster, access, timeoutMs), flags, timeoutMs)
+      return reportFailures([...failures, ...(await change.execute())], flags)
     })
   }
 }
@@ -100,6 +119,16 @@ async function undeclaredTopics(
     visible: visible.flatMap((topic) => (isHiddenTopic(topic) || names.has(topic.name) ? [] : topic.name)).sort(),
     gap,
   }
+}
+
+function changedTopics(
+  declared: readonly DeclaredTopic[],
+  steps: Plan['steps'],
+  failed: readonly FailedStep[],
+): readonly DeclaredTopic[] {
+  const names = new Set(steps.map(({ topic }) => topic))
+  for (const { topic } of failed) names.delete(topic)
+  return declared.filter(({ name, isAbsent }) => names.has(name) && !isAbsent)
 }
 
 function warn(message: string): void {

@@ -38,7 +38,8 @@ function addTopicsFile(topic: CliCommand): void {
   topic
     .command('export')
     .description('print all topics as a topics file')
+    .option('--access', 'also print all ACLs, quotas and users, without their passwords')
     .clientOptions()
-    .examples('samsa topic export > topics.yaml')
+    .examples('samsa topic export > topics.yaml', 'samsa topic export --access > cluster.yaml')
     .handler(async () => (await import('./export.ts')).topicExport)
 }

@@ -19,7 +19,7 @@ import { isHiddenTopic } from '../../../common/topic-names.ts'
 import { topicsGap } from '../../../client/admin/views.ts'
 import { noteGap } from '../shared/incomplete.ts'
 import { selectTopics } from './selection.ts'
-import { requireController } from '../shared/cluster-health.ts'
+import { noControllerFailure, quorumHealth } from '../shared/cluster-health.ts'
 
 /** Shows some or all topics: partitions with leaders, replicas and offsets, and configs that are set. */
 export async function topicDescribe(words: readonly string[], flags: TopicDescribeFlags): Promise<number> {
@@ -28,8 +28,9 @@ export async function topicDescribe(words: readonly string[], flags: TopicDescri
   return withCluster(flags, async (cluster, timeoutMs) => {
     const gap = words.length > 0 ? undefined : await topicsGap(cluster, isFiltered ? 'topics' : 'userTopics', timeoutMs)
     noteGap(gap)
-    const { names, incomplete = gap?.message } = await selectTopics(cluster, words, flags, timeoutMs)
-    if (isFiltered) await requireController(cluster, timeoutMs)
+    const { names, incomplete: hidden = gap?.message } = await selectTopics(cluster, words, flags, timeoutMs)
+    const health = isFiltered ? await quorumHealth(cluster, 'recent', timeoutMs) : undefined
+    const outage = health?.kind === 'noLeader' ? noControllerFailure(health.reason) : undefined
     const topics = await describeTopics(cluster, names.length === 0 ? null : names, timeoutMs)
     const order = names.length === 0 ? topics.map(({ name }) => name).sort() : names
     const selected = order.flatMap((name) =>
@@ -54,6 +55,11 @@ export async function topicDescribe(words: readonly string[], flags: TopicDescri
       )
       described.push(...shown.filter(({ partitionList }) => !isFiltered || partitionList.length > 0))
     }
+    // The last known metadata can show that a problem exists, but not that there is none.
+    if (outage !== undefined && described.length === 0) throw outage
+    const stale = outage && `${outage.message} Further partitions may have problems.`
+    if (stale !== undefined) say(`samsa: warning: ${stale}`)
+    const incomplete = stale ?? hidden
     if (flags.json === true) printJson({ topics: described, incomplete })
     else if (described.length > 0) print(described.map(describedText).join('\n\n'))
     else if (names.length === 0 && !isFiltered) say(noTopicsText(incomplete))

@@ -9,10 +9,13 @@ import { topicsGap } from '../../../client/admin/views.ts'
 import { noteGap } from '../shared/incomplete.ts'
 
 /** Prints all non-internal topics as a topics file. */
-export async function topicExport(flags: ClientFlags): Promise<void> {
+export async function topicExport(flags: ClientFlags & { readonly access?: true }): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     const states = await readTopicStates(cluster, null, timeoutMs)
-    const file = topicsFile([...states.values()].filter(({ name }) => name !== schemasTopic))
+    const file = {
+      ...topicsFile([...states.values()].filter(({ name }) => name !== schemasTopic)),
+      ...(flags.access === true && (await (await import('./access.ts')).exportAccess(cluster, timeoutMs))),
+    }
     if (flags.json === true) printJson(file)
     else process.stdout.write(topicsYaml(file))
     noteGap(await topicsGap(cluster, 'userTopics', timeoutMs))

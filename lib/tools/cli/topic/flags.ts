@@ -2,9 +2,25 @@
 import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
 import { configEntry } from '../shared/config-units.ts'
 import { distinct, integers } from '../shared/parsers.ts'
-import { integer } from '../../common/values.ts'
+import { integer, InvalidValue } from '../../common/values.ts'
 import { kafkaNamesFlag } from '../shared/kafka-tools.ts'
 import { timeHelp } from '../shared/time.ts'
+
+/** Parses the syntax of kafka-topics.sh, in which commas separate partitions, and colons separate replicas. */
+function replicaAssignment(text: string): readonly (readonly number[])[] {
+  const partitions = text
+    .split(',')
+    .map((part) => part.split(':').map((id) => (/^\s*\d{1,10}\s*$/.test(id) ? Number(id) : NaN)))
+  if (!partitions.flat().every((id) => id <= 0x7fffffff))
+    throw new InvalidValue(
+      'Expected broker ids, with ":" between replicas and "," between partitions, such as 1:2,2:3.',
+    )
+  if (partitions.some((ids) => new Set(ids).size !== ids.length))
+    throw new InvalidValue('A partition cannot have two replicas on one broker.')
+  if (new Set(partitions.map(({ length }) => length)).size > 1)
+    throw new InvalidValue('All partitions need the same number of replicas.')
+  return partitions
+}
 
 export const declareTopicCreate = (topic: CliCommand) =>
   topic
@@ -18,6 +34,14 @@ export const declareTopicCreate = (topic: CliCommand) =>
       integer(1, 32767),
     )
     .option('-c, --config <key=value>', 'config of the topics, such as retention.ms=7d; can be repeated', configEntry)
+    .addOption(
+      new Option(
+        '--replica-assignment <replicas>',
+        'brokers of each partition, with the preferred leader first: 1:2,2:3',
+      )
+        .argParser(replicaAssignment)
+        .conflicts(['partitions', 'replicationFactor']),
+    )
     .option('--if-not-exists', 'do not fail if a topic already exists')
     .dryRunOption()
     .clientOptions()
@@ -84,10 +108,15 @@ export type TopicEmptyFlags = FlagsOf<typeof declareTopicEmpty>
 export const declareTopicApply = (topic: CliCommand) =>
   topic
     .command('apply')
-    .description('create and alter topics to match topics files; a topic is deleted only if it has "state: absent"')
+    .description(
+      'change topics, ACLs, quotas and users to match topics files; a topic or user is deleted only if it has "state: absent"',
+    )
     .argument('<files...>', 'topics files, or Strimzi KafkaTopic resources; "-" is standard input')
     .dryRunOption('only show the changes, with exit code 6 if there are any')
-    .option('--prune', 'also reset configs that the files do not set, for topics in the files')
+    .option(
+      '--prune',
+      'also remove the configs, ACLs and quotas that the files lack, for the topics and principals in the files',
+    )
     .option('--no-wait', 'do not wait until new replicas have copied their records')
     .clientOptions()
     .examples('samsa topic apply topics.yaml --dry-run', 'samsa topic apply topics.yaml')

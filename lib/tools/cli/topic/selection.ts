@@ -1,5 +1,5 @@
 /** Expands the names and patterns that `samsa topic` accepts. */
-import { viewTopics } from '../../../client/admin/views.ts'
+import { type Gap, viewTopics } from '../../../client/admin/views.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { isHiddenTopic } from '../../../common/topic-names.ts'
 import { exit, Failure } from '../../common/failure.ts'
@@ -15,7 +15,8 @@ export interface Selection {
   readonly incomplete?: string | undefined
 }
 
-const isPattern = (word: string): boolean => /[*?]/.test(word)
+/** Whether a word is a pattern instead of a name. No topic name has these characters. */
+export const isPattern = (word: string): boolean => /[*?]/.test(word)
 
 /** Expands the patterns among `words`. Throws Failure if one matches nothing, except with `--if-exists`. */
 export async function selectTopics(
@@ -25,21 +26,33 @@ export async function selectTopics(
   timeoutMs: number,
 ): Promise<Selection> {
   if (flags.kafkaNames === true) await rejectKafkaPatterns(words, cluster, timeoutMs)
-  const patterns = words.filter(isPattern)
-  if (patterns.length === 0) return { names: words, matched: [] }
-  const { visible, gap } = await viewTopics(cluster, 'userTopics', timeoutMs)
+  const {
+    unmatched: [unmatched],
+    gap,
+    ...selection
+  } = await matchTopics(cluster, words, timeoutMs)
   noteGap(gap)
-  const existing = visible.filter((topic) => !isHiddenTopic(topic)).map(({ name }) => name)
-  const matched = patterns.flatMap((pattern) => {
-    const matches = existing.filter((name) => regexOf(pattern).test(name))
-    if (matches.length === 0 && flags.ifExists !== true)
-      throw new Failure(exit.notFound, `no topic matches "${pattern}".`, {
-        advice: '"*" matches any string, and "?" matches one character. "samsa topic list" shows all topics.',
-      })
-    return matches
+  if (unmatched === undefined || flags.ifExists === true) return selection
+  throw new Failure(exit.notFound, `no topic matches "${unmatched}".`, {
+    advice: '"*" matches any string, and "?" matches one character. "samsa topic list" shows all topics.',
   })
+}
+
+/** Expands the patterns among `words`, and also returns those that match nothing. */
+export async function matchTopics(
+  cluster: Cluster,
+  words: readonly string[],
+  timeoutMs: number,
+): Promise<Selection & { readonly unmatched: readonly string[]; readonly gap?: Gap | undefined }> {
+  const patterns = words.filter(isPattern)
+  if (patterns.length === 0) return { names: words, matched: [], unmatched: [] }
+  const { visible, gap } = await viewTopics(cluster, 'userTopics', timeoutMs)
+  const existing = visible.filter((topic) => !isHiddenTopic(topic)).map(({ name }) => name)
+  const matches = patterns.map(regexOf).map((expression) => existing.filter((name) => expression.test(name)))
+  const matched = [...new Set(matches.flat())]
   const names = [...new Set([...words.filter((word) => !isPattern(word)), ...matched])].sort()
-  return { names, matched: [...new Set(matched)], incomplete: gap?.message }
+  const unmatched = patterns.filter((_, index) => matches[index]?.length === 0)
+  return { names, matched, unmatched, gap, incomplete: gap?.message }
 }
 
 /** Converts a pattern, in which `*` matches any string and `?` matches one character. */

@@ -12,6 +12,7 @@ import { errorsJson, noTopicsText, replicationFactorOf, topicJson } from './form
 import { isHiddenTopic } from '../../../common/topic-names.ts'
 import { runChange } from '../../common/change.ts'
 import { creationStage } from '../../topic-changes/stages.ts'
+import { warnOfDifferences, warnOfMinIsr } from './warnings.ts'
 import { regexOf } from './selection.ts'
 import { viewTopics } from '../../../client/admin/views.ts'
 import { noteGap } from '../shared/incomplete.ts'
@@ -24,7 +25,9 @@ export async function topicCreate(names: readonly string[], flags: TopicCreateFl
     const configs = Object.fromEntries(flags.config ?? [])
     const partitions = flags.partitions ?? -1
     const replicationFactor = flags.replicationFactor ?? -1
-    const requested = names.map((name) => ({ name, partitions, replicationFactor, configs }))
+    const assignments = flags.replicaAssignment
+    const settings = { partitions, replicationFactor, configs, ...(assignments && { assignments }) }
+    const requested = names.map((name) => ({ name, ...settings }))
     const rejected = await runChange([creationStage(cluster, requested, timeoutMs)], modeOf(flags))
     const unexpected = new Map(
       [...rejected].filter(
@@ -36,7 +39,17 @@ export async function topicCreate(names: readonly string[], flags: TopicCreateFl
       Array.from(unexpected, ([name, failure]) => createFailure(cluster, name, failure, flags)),
     )
     const created = new Set(names.filter((name) => !rejected.has(name)))
+    const replicas = flags.replicationFactor ?? assignments?.[0]?.length
+    if (flags.config !== undefined)
+      await warnOfMinIsr(
+        cluster,
+        Array.from(created, (name) => ({ name, replicas, configs })),
+        timeoutMs,
+      )
+    const kept = names.filter((name) => !created.has(name) && !unexpected.has(name))
     if (flags.dryRun === true) {
+      if (kept.length > 0)
+        await warnOfDifferences(cluster, await existingTopics(cluster, kept, timeoutMs), settings, timeoutMs)
       const would = Array.from(created, (name) => `create topic "${name}".`)
       showPreview({ json: { topics: [...created], errors }, would, notChecked: [] }, flags)
       return reportFailures(failures, flags)
@@ -49,6 +62,12 @@ export async function topicCreate(names: readonly string[], flags: TopicCreateFl
         failures.push(failureOf(error).with({ resource: error.about.topic }))
         return existingTopics(cluster, existing, timeoutMs)
       },
+    )
+    await warnOfDifferences(
+      cluster,
+      topics.filter(({ name }) => !created.has(name)),
+      settings,
+      timeoutMs,
     )
     if (flags.json === true) {
       const topicList = topics.map((topic) => ({ ...topicJson(topic), created: created.has(topic.name) }))

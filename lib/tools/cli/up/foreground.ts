@@ -25,7 +25,10 @@ const processPollMs = 500
 /** The default of `samsa down --grace`. */
 const graceMs = 15_000
 
-/** Shows the cluster until a signal arrives, the start fails, or all nodes are stopped. Then it stops its nodes. */
+/**
+ * Shows the cluster until a signal arrives, the start fails, or all nodes are stopped. A signal stops the nodes that
+ * are shown, and a failure stops only those that this command has started.
+ */
 export async function runInForeground<Launch extends Start>(
   flags: UpFlags,
   launch: () => Promise<Launch>,
@@ -55,20 +58,28 @@ export async function runInForeground<Launch extends Start>(
     await watchNodes(start.state, ids, ending.signal)
     return exit.ok
   }
+  let code: number | undefined
   try {
-    return await Promise.race([interrupted, run()])
+    code = await Promise.race([interrupted, run()])
+    return code
   } finally {
+    // If another command has stopped the cluster, any node that runs by now belongs to a later start.
+    const own = ending.signal.aborted ? ids : code === exit.ok ? [] : start.started
     ending.abort()
-    await stopNodes(dir, ids).finally(() => stopped.abort())
+    await stopNodes(start.state, own).finally(() => stopped.abort())
     await Promise.all([printing, events])
   }
 }
 
 /** Reports each node that exits, until the cluster is stopped. Throws Failure if a node has rejected its start. */
-async function watchNodes({ dir }: ClusterState, ids: readonly number[], signal: AbortSignal): Promise<void> {
+async function watchNodes(
+  { dir, clusterId }: ClusterState,
+  ids: readonly number[],
+  signal: AbortSignal,
+): Promise<void> {
   for (let reported: readonly number[] = []; !signal.aborted; await delay(processPollMs)) {
     const state = await readState(dir)
-    if (state === undefined || state.nodes.every((node) => node.stopped)) return
+    if (state?.clusterId !== clusterId || state.nodes.every((node) => node.stopped)) return
     const processes = await findProcesses(state)
     const down = state.nodes.filter(
       (node) => ids.includes(node.id) && !processes.has(node.id) && !isRunningChild({ dir, ...node }),
@@ -84,12 +95,12 @@ async function watchNodes({ dir }: ClusterState, ids: readonly number[], signal:
   }
 }
 
-async function stopNodes(dir: string, ids: readonly number[]): Promise<void> {
+async function stopNodes({ dir, clusterId }: ClusterState, ids: readonly number[]): Promise<void> {
   // The lock would create the directory of a cluster that has been wiped.
-  if ((await readState(dir)) === undefined) return
+  if (ids.length === 0 || (await readState(dir)) === undefined) return
   await withDirectoryLock(dir, async () => {
     const state = await readState(dir)
-    if (state === undefined) return
+    if (state?.clusterId !== clusterId) return
     for (const stage of await inStopOrder(state))
       await Promise.all(stage.filter(({ id }) => ids.includes(id)).map((node) => stopNode(dir, node, graceMs)))
     await markStopped(state, ids, say)

@@ -17,6 +17,7 @@ import {
 import { changedCluster, rejectCopyOverCluster } from './changed-cluster.ts'
 import { separateIfCopied } from './copied-cluster.ts'
 import { exit, Failure, usageFailure } from '../../common/failure.ts'
+import { closeGate, openGate } from '../../local-cluster/declaration-gate.ts'
 import { folderIdentity } from '../../local-cluster/folder-identity.ts'
 import { writeGitignore } from '../../local-cluster/gitignore.ts'
 import { checkAddresses, withAdvertisedPorts } from '../../local-cluster/advertised-listeners.ts'
@@ -98,7 +99,7 @@ async function finishStart(
       await updateState(dir, (now) => withNodes(now, ids, () => ({ wasReady: true })))
     await losses?.warnAboutLoss(state, started)
   }
-  const exitCode = (await applyTopics?.(flags.dir, flags.timeout)) ?? exit.ok
+  const exitCode = (await applyTopics?.(flags.dir, flags.timeout).finally(() => openGate(dir))) ?? exit.ok
   if (flags.json === true) printJson({ ...toClusterEntry(state), advertised: advertisedAddresses(state) })
   else
     await showCluster(
@@ -145,6 +146,13 @@ async function startDownNodes(dir: string, flags: UpFlags): Promise<Launch> {
   if (down.length === 0) return start
   // The machine may have lost the address of an earlier --host.
   await checkAddresses(state)
+  // The timeout applies once to the start of the nodes, and once to the file.
+  if (
+    flags.topics !== undefined &&
+    running.size === 0 &&
+    (start.isNew || state.nodes.every(({ wasReady }) => !wasReady))
+  )
+    closeGate(dir, 2 * flags.timeout * 1000)
   return { ...start, state: await startNodes(await withAdvertisedPorts(await withHttpPorts(state, down), down), down) }
 }
 

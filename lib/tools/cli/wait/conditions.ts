@@ -19,6 +19,7 @@ import { groupFailure } from '../shared/group-failure.ts'
 import { requireComplete } from '../shared/incomplete.ts'
 import { viewRemoteCluster } from '../status/remote-status.ts'
 import { resolveTarget } from '../target/resolve.ts'
+import { matchTopics } from '../topic/selection.ts'
 import type { WaitGroupFlags } from './flags.ts'
 import { waitUntil } from './polling.ts'
 
@@ -38,12 +39,14 @@ export function waitHealthy(flags: ClientFlags): Promise<void> {
 }
 
 /** Waits until the topics exist, and all their replicas are in sync. */
-export function waitTopic(names: readonly string[], flags: ClientFlags): Promise<void> {
-  return waitUntil(`All replicas of ${enumeration(names)} are in sync.`, flags, async (cluster, timeoutMs) => {
+export function waitTopic(words: readonly string[], flags: ClientFlags): Promise<void> {
+  return waitUntil(`All replicas of ${enumeration(words)} are in sync.`, flags, async (cluster, timeoutMs) => {
     const health = await quorumHealth(cluster, 'new', timeoutMs)
     if (health.kind === 'noLeader') return { reasons: [noControllerText(health.reason)] }
     // A node that has just failed is still in its ISRs.
     const isLive = (id: number): boolean => health.kind !== 'active' || health.liveNodes.has(id)
+    const { names, unmatched, incomplete } = await matchTopics(cluster, words, timeoutMs)
+    if (unmatched.length > 0) return { reasons: unmatched.map((pattern) => `No topic matches "${pattern}".`) }
     const { topics, answeredBy } = await cluster.metadata(names)
     const reasons = topics.flatMap(({ name, error, partitions }) => {
       if (error === 'UNKNOWN_TOPIC_OR_PARTITION') return `Topic "${name}" does not exist.`
@@ -59,7 +62,7 @@ export function waitTopic(names: readonly string[], flags: ClientFlags): Promise
       reasons,
       incomplete:
         health.kind === 'active'
-          ? undefined
+          ? incomplete
           : 'The quorum cannot be described, so this is the state that one broker knows.',
     }
   })

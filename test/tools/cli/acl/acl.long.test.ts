@@ -2,7 +2,7 @@
 import t from 'tap'
 import type { Acl } from '../../../../lib/common/acls.ts'
 import { standardAuthorizer } from '../../../../lib/config/security-configs.ts'
-import { describeAcl, parseAcls } from '../../../../lib/tools/cli/acl/syntax.ts'
+import { describeAcl, parseAcls } from '../../../../lib/tools/access/acl-syntax.ts'
 import { assertExcludes, assertMatch, assertThrows } from '../../../support/assertions.ts'
 import { runCommand } from '../../../support/commands.ts'
 import { startNodeProcess } from '../../../support/node-process.ts'

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import t from 'tap'
-import { describeAcl } from '../../../../lib/tools/cli/acl/syntax.ts'
+import { describeAcl } from '../../../../lib/tools/access/acl-syntax.ts'
 import { programAcls } from '../../../../lib/tools/cli/acl/application-acls.ts'
 import { assertMatch, assertRejects } from '../../../support/assertions.ts'
 

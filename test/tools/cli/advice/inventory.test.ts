@@ -95,7 +95,7 @@ const suggested: Readonly<Record<string, { readonly test: string; readonly files
       'tools/mirror/cutover.ts',
     ],
   },
-  'user password': { test: 'tools/cli/acl/acl', files: ['tools/cli/user/user.ts'] },
+  'user password': { test: 'tools/cli/acl/acl', files: ['tools/cli/topic/access.ts', 'tools/cli/user/user.ts'] },
 }
 
 /** Commands that discard something although `effectOf` does not say so, or does so only for certain arguments. */

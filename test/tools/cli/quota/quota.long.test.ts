@@ -1,6 +1,6 @@
 /** Tests `samsa quota`. */
 import t from 'tap'
-import { describeQuotas, parseQuotas } from '../../../../lib/tools/cli/quota/syntax.ts'
+import { describeQuotas, parseQuotas } from '../../../../lib/tools/access/quota-syntax.ts'
 import { Producer } from '../../../../lib/client/index.ts'
 import { assertMatch, assertRejects, assertThrows, containing } from '../../../support/assertions.ts'
 import { runCommand } from '../../../support/commands.ts'

@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import t from 'tap'
 import { forEachLimited } from '../../../../lib/io/concurrency.ts'
+import { outputKind } from '../../../../lib/tools/cli/shared/effects.ts'
 import { allCommands } from '../shared/command-tree.ts'
 import { changes, clusterChanges, notAdministrative, reads, type Row, type Truth } from './commands.ts'
 import { conditions } from './conditions.ts'
@@ -23,7 +24,10 @@ const mayFail = ({ condition, mayFail: listed = '' }: Cell) => ['leaderless', ..
 /** The commands whose exit code is a verdict, which their report explains. */
 const verdicts = ['status', 'cluster safe-to-stop', 'quorum transfer']
 
-/** Runs a command, and its twin. Only a command that may fail has a short timeout, so speed decides no result. */
+/**
+ * Runs a command, and its twin. Only a command that may fail has a short timeout, so speed decides no result.
+ * In a healthy cluster, the timeout is longer than a timer or a request can hold.
+ */
 function execute(cell: Cell) {
   const { command, name, condition, words = [], input = '', invalid = '--flying' } = cell
   const isInvalid = condition === 'invalid'
@@ -33,7 +37,7 @@ function execute(cell: Cell) {
       text
         .replace('.dump', `.${twin}`)
         .replaceAll('@', name)
-        .replaceAll('TIMEOUT', mayFail(cell) ? '1' : '60')
+        .replaceAll('TIMEOUT', mayFail(cell) ? '1' : condition === 'healthy' ? '30d' : '60')
         .replace('RATIO', isInvalid ? '50' : '0.4')
     const { code, stdout, stderr } = await cluster.run(fill(line), fill(input))
     return {
@@ -46,13 +50,17 @@ function execute(cell: Cell) {
   return Promise.all(runs)
 }
 
+const healthyOutputs = new Map<string, string>()
+
 /** Returns what is false about one result. */
-async function faultOf(cell: Cell, { code, report }, truth: Truth): Promise<string | undefined> {
+async function faultOf(cell: Cell, { code, stdout, report }, truth: Truth): Promise<string | undefined> {
   const { command, condition, compare, effects, claims, second, mayHold } = cell
   const [failure] = report.failures ?? []
   if (code !== (failure?.exitCode ?? 0) && !verdicts.includes(command)) return 'the failures do not match the exit code'
   if (failure !== undefined && Object.keys(failure).join() !== 'exitCode,error,resource,message,advice')
     return 'the failure has another shape'
+  if (/TimeoutOverflowWarning|this is a bug/.test(report.stderr)) return 'a bug is reported'
+  if (condition === 'healthy' && code === 0) healthyOutputs.set(command, stdout)
   const isSecond = condition === 'twin' && code === second
   if (condition === 'invalid' ? code === 0 : code !== 0 && !isSecond && !mayFail(cell)) return 'unexpected exit code'
   if (condition === 'leaderless' && code > 3) return 'an outage is reported as a fact about a resource'
@@ -111,3 +119,26 @@ for (const condition of Object.keys(conditions))
     for (const cell of results.keys()) await check(cell)
     t.strictSame(faults, [])
   })
+
+t.test('a result that is missing cannot be counted, and its failure can be read', async (t) => {
+  /** The numbers that identify something, or that describe the command itself. */
+  const notCounts = /^(id|version|node|(leader|controller)Id|leaderEpoch|highWatermark|waitedMs|unregistered|throttle)$/
+  const faults: string[] = []
+  for (const [command, output] of healthyOutputs) {
+    const { stdout, stderr } = await cluster.run(`${command} --json --timeout never`)
+    const result = outputKind(command, { json: true }) === 'document' ? JSON.parse(output) : []
+    const failed = JSON.parse(stdout || /^\{.*/m.exec(stderr)[0])
+    if (failed.failures[0].exitCode !== 2) faults.push(`${command}: the failure is missing`)
+    if (Array.isArray(result) !== (stdout === '')) faults.push(`${command}: the failure is on the wrong stream`)
+    for (const [key, value] of Array.isArray(result) ? [] : Object.entries(result))
+      if (
+        ['object', 'number'].includes(typeof value) &&
+        value !== null &&
+        !notCounts.test(key) &&
+        failed[key] !== false
+      )
+        faults.push(`${command}: ${key}`)
+  }
+  t.strictSame(faults, [])
+  t.ok(healthyOutputs.size > 50)
+})

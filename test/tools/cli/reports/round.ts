@@ -28,7 +28,7 @@ const settings = {
 }
 
 /** Starts the cluster. Node 1 never fails, so the true state is read from it. */
-export async function startCluster(t: Test) {
+export async function startCluster(t: Pick<Test, 'teardown'>) {
   const cwd = await temporaryFolder()
   const env = { SAMSA_PROFILES_FILE: join(cwd, 'profiles.json'), SAMSA_BOOTSTRAP: '', SAMSA_DIR: '' }
   const { run, output } = commandsWith(() => ({ cwd, env }))
@@ -43,7 +43,7 @@ export async function startCluster(t: Test) {
       const response = await fetch(`http://127.0.0.1:${nodes[0].httpPort}/${path}`)
       return response.status < 500 && response.json()
     })
-  return { run, output, registry, first: nodes[0] }
+  return { cwd, env, run, output, registry, first: nodes[0] }
 }
 
 /** Creates the resources, and then establishes the condition. */

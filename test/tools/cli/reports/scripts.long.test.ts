@@ -42,6 +42,67 @@ t.test('list, describe and alter accept patterns, and alter changes the replicat
   )
 })
 
+t.test('config and wait accept patterns', async (t) => {
+  assertMatch(t, await json('config set topic log-* retention.ms=1d'), { code: 2, changed: false })
+  assertMatch(t, await json('config set topic none* retention.ms=1d --yes'), { code: 5 })
+  assertMatch(t, await json('config set topic log-* retention.ms=1d --yes'), { code: 0, topics: ['log-a', 'log-b'] })
+  const retentions = async () =>
+    (await json('topic describe log-* secret')).topics.map(({ configs }) => configs['retention.ms'])
+  t.strictSame(await retentions(), ['86400000', '86400000', undefined])
+  await output('config unset topic *-a retention.ms --yes')
+  t.strictSame(await retentions(), [undefined, '86400000', undefined])
+  assertMatch(t, await json('wait topic log-* none*', '1'), { code: 3 })
+  const waiting = json('wait topic log-* late-?')
+  await output('topic create late-1')
+  assertMatch(t, await waiting, { code: 0 })
+  await output('topic delete late-1')
+})
+
+t.test('a topic gets the assigned replicas, and a creation warns if an existing topic differs', async (t) => {
+  await output('topic create placed --replica-assignment 3:1,2:3 -c retention.ms=1d')
+  t.strictSame(
+    (await json('topic describe placed')).topics[0].partitionList.map(({ replicas }) => replicas),
+    [
+      [3, 1],
+      [2, 3],
+    ],
+  )
+  for (const [flags, code] of Object.entries({ '1:1': 2, '1:2,3': 2, '1,': 2, '1 -p 1': 2, '9': 1 }))
+    assertMatch(t, await json(`topic create misplaced --replica-assignment ${flags}`), { code }, flags)
+  const warningOf = async (flags: string) => {
+    const { code, stderr } = await commands.run(`topic create placed --if-not-exists --timeout 2m ${flags}`)
+    return [code, /exists with (.*), and was not changed/.exec(stderr)?.[1]]
+  }
+  t.strictSame(await warningOf('-p 2 -r 2 -c retention.ms=24h -c cleanup.policy=delete'), [0, undefined])
+  t.strictSame(await warningOf('--replica-assignment 1:3,2:3 --dry-run'), [
+    0,
+    'the replicas 3:1,2:3 instead of 1:3,2:3',
+  ])
+  t.strictSame(await warningOf('-p 3 -r 1 -c retention.ms=1'), [
+    0,
+    '2 partitions instead of 3, 2 replicas instead of 1, retention.ms=86400000 instead of 1',
+  ])
+  await output('topic delete placed')
+})
+
+t.test('every change warns if min.insync.replicas is then above the replication factor', async (t) => {
+  const lines = {
+    'topic create isr -r 2 -c min.insync.replicas=3 --dry-run': true,
+    'topic create isr -r 2 -c min.insync.replicas=2': false,
+    'topic alter isr -r 1 --dry-run': true,
+    'topic alter isr -c min.insync.replicas=3': true,
+    'topic alter isr -r 3': false,
+    'config set topic isr min.insync.replicas=4': true,
+    'config set topic isr min.insync.replicas=3': false,
+    'topic apply -': true,
+  }
+  for (const [line, warns] of Object.entries(lines)) {
+    const { code, stderr } = await commands.run(`${line} --timeout 2m`, 'topics: { isr: { replicas: 2 } }')
+    t.strictSame([code, /warning: topic "isr" has min.insync.replicas/.test(stderr)], [0, warns], line)
+  }
+  await output('topic delete isr')
+})
+
 t.test('a change succeeds if another process makes it between the lookup and the request', async (t) => {
   await output('topic create old grown -p 1')
   await cluster.clientFault('slow', { api: 'Metadata', delay: '1s' })

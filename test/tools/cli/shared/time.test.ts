@@ -32,6 +32,7 @@ t.test('parses absolute and relative times', async (t) => {
     ['1.5h', noon - 5_400_000],
     ['2h ago', noon - 7_200_000],
     ['10 minutes ago', noon - 600_000],
+    ['PT10M', noon - 600_000],
     ['1 day', noon - 86_400_000],
   ]
   for (const [text, ms] of times) t.equal(parseTime(text, noon), ms, text)
@@ -42,7 +43,7 @@ t.test('parses absolute and relative times', async (t) => {
     'm',
     'yesterday',
     '-5m',
-    '10 m',
+    '10 months',
     '2026-02-30',
     '2026-13-01',
     '01/02/2026',

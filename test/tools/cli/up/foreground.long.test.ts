@@ -64,6 +64,20 @@ t.test('events are shown instead of the log, and Ctrl-C stops all nodes', async 
   t.strictSame({ code: await codeOf(terminal), stopped: await stopped() }, { code: 0, stopped: [1, 2, 3] })
 })
 
+t.test('neither a failure nor the end of its cluster stops the nodes of another command', async (t) => {
+  await output('up --timeout 2m')
+  await writeFile(join(cwd, 'rejected.yaml'), 'topics: { t: { config: { min.cleanable.dirty.ratio: 50 } } }')
+  t.strictSame([await codeOf(await open('up --foreground --topics rejected.yaml')), await stopped()], [1, []])
+  const terminal = await open('up --foreground')
+  await shows(terminal, 'Press Ctrl-C')
+  terminal.process.kill('SIGSTOP')
+  await output('down --wipe --grace 1')
+  await output('up --port 0 --timeout 2m')
+  terminal.process.kill('SIGCONT')
+  t.strictSame([await codeOf(terminal), await stopped()], [0, []])
+  await output('down')
+})
+
 t.test('a node that cannot start ends the command', async (t) => {
   t.equal(await codeOf(await open('up --foreground --only 9')), 5)
   const server = createServer().listen((await nodes())[0].port, '127.0.0.1')

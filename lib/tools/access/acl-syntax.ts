@@ -7,9 +7,9 @@ import {
   anyUser,
   clusterName,
   operationCodes,
-} from '../../../common/acls.ts'
-import { wordOf } from '../../../client/acl-denials.ts'
-import { usageFailure } from '../../common/failure.ts'
+} from '../../common/acls.ts'
+import { wordOf } from '../../client/acl-denials.ts'
+import { usageFailure } from '../common/failure.ts'
 
 const example = 'Example: "app to write orders".'
 
@@ -29,6 +29,11 @@ const operations = new Map(
 export function principalOf(user: string): string {
   if (user === 'everyone' || user === anyName) return anyUser
   return user.includes(':') ? user : `User:${user}`
+}
+
+/** Whether the arguments name the role of an application, as in `app to run stream fraud.js`. */
+export function isRole(words: readonly string[]): boolean {
+  return words[1] === 'to' && words[2] === 'run'
 }
 
 /** Parses ACLs, leaving the permission type (allow or deny) to the caller. Throws Failure for invalid syntax. */

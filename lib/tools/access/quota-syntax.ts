@@ -1,8 +1,7 @@
 /** Parses and formats the command-line syntax of quotas, such as `user app write 10MB read 50MB`. */
-import type { EntityQuotas, QuotaEntity } from '../../../client/admin/quotas.ts'
-import { usageFailure } from '../../common/failure.ts'
-import { byteCount, InvalidValue } from '../../common/values.ts'
-import { positiveNumber } from '../shared/parsers.ts'
+import type { EntityQuotas, QuotaEntity } from '../../client/admin/quotas.ts'
+import { usageFailure } from '../common/failure.ts'
+import { byteCount, InvalidValue, positiveNumber } from '../common/values.ts'
 
 const example = 'Example: "user app write 10MB".'
 
@@ -99,6 +98,24 @@ export function parseQuotas(words: readonly string[]): EntityQuotas {
 export function parseLimits(words: readonly string[]): { readonly entity: QuotaEntity; readonly keys: string[] } {
   const { entity, rest } = parseEntity(words)
   return { entity, keys: rest.map((word) => limitOf(word).key) }
+}
+
+/** Returns a string that identifies an entity, whatever the order of its parts. */
+export function entityKey(entity: QuotaEntity): string {
+  return JSON.stringify(entity.map(({ entityType, entityName }) => [entityType, entityName]).sort())
+}
+
+/** Converts quotas to JSON, using Kafka's entity types and quota keys. */
+export function quotasJson({ entity, values }: EntityQuotas): object {
+  return {
+    entity: Object.fromEntries(entity.map(({ entityType, entityName }) => [entityType, entityName])),
+    values: Object.fromEntries(values.map(({ key, value }) => [key, value])),
+  }
+}
+
+/** Sorts quotas by their entity. */
+export function byEntity(one: EntityQuotas, other: EntityQuotas): number {
+  return describeEntity(one.entity) < describeEntity(other.entity) ? -1 : 1
 }
 
 /** Formats an entity in command-line syntax. */

@@ -1,0 +1,60 @@
+/** Decides whether the output of this build only adds to that of a release, and lists the intended differences. */
+
+export interface Output {
+  readonly code: number | null
+  readonly stdout: string
+  readonly stderr: string
+}
+
+/** The differences that are not additions. Each pattern matches "RELEASE: CONDITION: COMMAND: DIFFERENCE". */
+export const knownDifferences: readonly { readonly pattern: RegExp; readonly reason: string }[] = []
+
+/** The keys whose values differ between two runs of one build. */
+const volatileKey = /^(id|file|password|time|at|.*Ms|.*At|.*Epoch|.*Offset|highWatermark|lag|.*[bB]ytes)$/
+
+/** Returns the first difference that is not an addition, or undefined if there is none. */
+export function differenceOf(released: Output, own: Output): string | undefined {
+  const isNew =
+    released.code === 2 && own.code !== 2 && /unknown (command|option)|is no command|too many arg/.test(released.stderr)
+  if (isNew) return undefined
+  if (released.code !== own.code) return `exit code ${released.code} became ${own.code}`
+  if (released.stdout === '') return undefined
+  if (!/^[{[]/.test(released.stdout)) return missingWord(released.stdout, own.stdout)
+  if (own.stdout === '') return 'stdout became empty'
+  const [before, after] = [released, own].map(({ stdout }) =>
+    stdout
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line)),
+  )
+  return changedValue(before[0], after[0], '')
+}
+
+function changedValue(before: unknown, after: unknown, path: string): string | undefined {
+  const shown = (value: unknown): string => String(JSON.stringify(value)).slice(0, 90)
+  const changed = `${path} ${shown(before)} became ${shown(after)}`
+  if (typeof before !== typeof after || Array.isArray(before) !== Array.isArray(after)) return changed
+  if (typeof before === 'string') return missingWord(before, after) === undefined ? undefined : changed
+  if (typeof before !== 'object' || before === null || after === null) return before === after ? undefined : changed
+  if (Array.isArray(before) && before.length !== after.length) return changed
+  return Object.entries(before)
+    .map(([key, value]) =>
+      volatileKey.test(key) && typeof value === typeof after[key]
+        ? undefined
+        : changedValue(value, after[key], `${path}.${key}`),
+    )
+    .find((difference) => difference !== undefined)
+}
+
+/** Text may gain words and columns. Numbers and ids are ignored, because the JSON output has them too. */
+function missingWord(before: string, after: string): string | undefined {
+  const [old, now] = [before, after].map(
+    (text) => text.replaceAll(/(?<![\w@-])[\w-]{22,24}(?![\w-])|\d[\d.,]*( ?m?s\b)?/g, '#').match(/\S+/g) ?? [],
+  )
+  let next = 0
+  for (const [index, word] of old.entries()) {
+    next = now.indexOf(word, next) + 1
+    if (next === 0) return `the text "${old.slice(Math.max(0, index - 3), index + 4).join(' ')}" changed`
+  }
+  return undefined
+}
