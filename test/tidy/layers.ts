@@ -178,6 +178,16 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/tools/backup/restore/records.ts',
     'lib/tools/backup/restore/topics.ts',
   ],
+  'lib/tools/topic-copy': [
+    'lib/common',
+    'lib/io/concurrency.ts',
+    'lib/config',
+    'lib/protocol',
+    'lib/client',
+    'lib/tools/common',
+    'lib/tools/mirror/read-log.ts',
+    'lib/tools/mirror/route.ts',
+  ],
   'lib/tools/redrive': ['lib/common', 'lib/protocol', 'lib/client', 'lib/tools/common'],
   'lib/web/http': [
     'lib/values',
@@ -338,6 +348,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/tools/backup',
     'lib/tools/mirror',
     'lib/tools/redrive',
+    'lib/tools/topic-copy',
     'lib/tools/connect',
     'lib/tools/chaos',
     'lib/tools/local-chaos',
@@ -363,29 +374,6 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/web/http/server.ts',
   ],
 }
-
-/**
- * The layers of storage/, from the bottom up. A file may import only from its own layer and from lower layers, even if
- * it imports only types. Each layer lists its folders and files.
- */
-export const storageLayers: readonly (readonly string[])[] = [
-  ['state/'],
-  ['types.ts', 'corruption.ts', 'limits.ts', 'deferred.ts'],
-  ['leveldb/'],
-  ['disk/'],
-  ['segment-files/'],
-  ['journal/'],
-  ['index/'],
-  ['metadata/'],
-  ['log/'],
-  ['checkpoint/', 'repair/'],
-  ['drain/'],
-  ['old-formats/format-3/'],
-  ['recovery/'],
-  ['old-formats/format-2/'],
-  ['store/'],
-  ['open.ts', 'inspect.ts', 'memory-disk.ts'],
-]
 
 /** Additional folders from which only types may be imported. The coordinators use the request types of the schemas. */
 export const mayImportTypes: Readonly<Record<string, readonly string[]>> = {

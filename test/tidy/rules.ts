@@ -14,9 +14,9 @@ import {
   realWorldFiles,
   realWorldFolders,
   registries,
-  storageLayers,
   widestComment,
 } from './layers.ts'
+import { storageLayers } from './storage-layers.ts'
 import { outsideModules, packageHomes } from './package-homes.ts'
 import { type Import, lineOf, type SourceFile, walk } from './source-tree.ts'
 
@@ -63,7 +63,7 @@ export const storageOrder: Rule = (files) =>
   files.flatMap(({ path, imports }) => {
     if (folderOf(path) !== 'storage') return []
     const layer = storageLayerOf(path)
-    if (layer === -1) return [`${path}: the file is in no layer; add it to storageLayers in test/tidy/layers.ts`]
+    if (layer === -1) return [`${path}: the file is in no layer; add it to test/tidy/storage-layers.ts`]
     return imports
       .filter(({ target = '' }) => storageLayerOf(target) > layer)
       .map(({ line, target = '' }) => `${path}:${line}: ${target} is in a higher layer of storage/`)
