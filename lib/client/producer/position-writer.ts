@@ -7,7 +7,7 @@ import { commitOffsets, type Membership, type NewOffset, noMember } from '../adm
 import type { Cluster } from '../cluster.ts'
 import { GroupCoordinator } from '../group-coordinator.ts'
 import type { BatchOutcome } from './batch-queue.ts'
-import { BatchingProducer } from './producer.ts'
+import { BatchingProducer, type ProducerOptions } from './producer.ts'
 import { TransactionalProducer } from './transactional-producer.ts'
 
 /** Writes in steps, each of which is committed or aborted as a unit. */
@@ -27,6 +27,11 @@ export interface WriterOptions {
   readonly onOutcome?: (outcome: BatchOutcome) => void
 }
 
+export interface TransactionalOptions extends WriterOptions, Partial<Omit<ProducerOptions, 'onOutcome'>> {
+  /** How long requests to the coordinators are retried. The default is the transaction timeout. */
+  readonly retryMs?: Millis
+}
+
 const defaultTimeoutMs = 60_000
 
 /** A writer that uses one transaction per step. A newer writer with the same id fences it. */
@@ -34,9 +39,9 @@ export class TransactionalWriter implements PositionWriter {
   readonly #transactions: TransactionalProducer
   readonly #groupId: string
 
-  constructor(cluster: Cluster, groupId: string, id: string, options: WriterOptions = {}) {
-    const { timeoutMs = defaultTimeoutMs, ...producer } = options
-    this.#transactions = new TransactionalProducer(cluster, id, timeoutMs, producer)
+  constructor(cluster: Cluster, groupId: string, id: string, options: TransactionalOptions = {}) {
+    const { timeoutMs = defaultTimeoutMs, retryMs, ...producer } = options
+    this.#transactions = new TransactionalProducer(cluster, id, timeoutMs, producer, retryMs)
     this.#groupId = groupId
   }
 

@@ -107,6 +107,28 @@ export class BatchBuilder {
   }
 
   /**
+   * Like `append`, for a record of another batch whose key, value and headers are encoded in `section`, from `start` to
+   * `end`. The timestamp must be a safe integer.
+   */
+  appendEncoded(section: Buffer, start: number, end: number, timestamp: Timestamp, limitBytes: number): number {
+    const offsetDelta = this.#count
+    if (offsetDelta === 0) this.#baseTimestamp = timestamp
+    const timestampDelta = timestamp - this.#baseTimestamp
+    const size = 1 + varintBytes(timestampDelta) + varintBytes(offsetDelta) + end - start
+    const recordBytes = varintBytes(size) + size
+    if (offsetDelta > 0 && this.#at + recordBytes > limitBytes) return -1
+    this.#reserve(recordBytes)
+    this.#count++
+    if (timestamp > this.#maxTimestamp) this.#maxTimestamp = timestamp
+    this.#varint(size)
+    this.#bytes[this.#at++] = 0
+    this.#at = writeVarint(this.#bytes, this.#at, timestampDelta)
+    this.#varint(offsetDelta)
+    this.#at += section.copy(this.#bytes, this.#at, start, end)
+    return offsetDelta
+  }
+
+  /**
    * Returns the encoded batch. The builder must not be used afterwards, because an uncompressed batch shares its
    * buffer.
    */

@@ -9,7 +9,7 @@ import { baseOffset, nextOffset } from '../../common/record-batch.ts'
 import { clearInvalidTimestamps } from './invalid-timestamps.ts'
 import { partitionName } from './route.ts'
 
-const maxBytes = 1 << 20
+const responseBytes = 1 << 20
 
 /** Yields the committed batches of each response. The range must end at a stable offset. Throws KafkaError. */
 export async function* readLog(
@@ -19,14 +19,23 @@ export async function* readLog(
 ): AsyncGenerator<readonly FetchedBatch[], void> {
   const { to } = range
   for (let { from } = range; from < to;) {
-    const rest = { ...range, from }
-    const batches = await cluster.retry(timeoutMs, () => fetchFrom(cluster, rest), isTransient)
+    const batches = await fetchBatches(cluster, { ...range, from }, responseBytes, timeoutMs)
     from = nextOffset((batches.at(-1) as FetchedBatch).bytes)
     yield batches.flatMap((batch) => (batch.skipped || baseOffset(batch.bytes) >= to ? [] : { ...batch, to }))
   }
 }
 
-async function fetchFrom(cluster: Cluster, range: Range): Promise<readonly FetchedBatch[]> {
+/** Returns at least one batch from the start of a range, including skipped batches. Throws KafkaError. */
+export function fetchBatches(
+  cluster: Cluster,
+  range: Range,
+  maxBytes: number,
+  timeoutMs: Millis,
+): Promise<readonly FetchedBatch[]> {
+  return cluster.retry(timeoutMs, () => fetchFrom(cluster, range, maxBytes), isTransient)
+}
+
+async function fetchFrom(cluster: Cluster, range: Range, maxBytes: number): Promise<readonly FetchedBatch[]> {
   const { topic, partition, from } = range
   try {
     const connection = await cluster.broker(await cluster.leaderOf(topic, partition), 'spare')

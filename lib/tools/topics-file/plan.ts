@@ -120,7 +120,7 @@ function rejectionOf(
   if (partitions !== undefined && partitions < now)
     return {
       message: `has ${now} partitions, and cannot have fewer.`,
-      advice: `Write "partitions: ${now}", or create another topic with ${partitions} and copy the records.`,
+      advice: `Write "partitions: ${now}", or copy the topic with "samsa topic copy SOURCE TARGET --partitions ${partitions}".`,
     }
   // The cluster decides about a new topic, whose replicas it may also place on brokers that are down.
   if (state === undefined || replicas === undefined) return undefined

@@ -93,7 +93,7 @@ topics:
   t.strictSame(
     rejections.map((rejection) => `${rejection.topic} ${rejection.message} ${rejection.advice}`),
     [
-      'shrunk has 2 partitions, and cannot have fewer. Write "partitions: 2", or create another topic with 1 and copy the records.',
+      'shrunk has 2 partitions, and cannot have fewer. Write "partitions: 2", or copy the topic with "samsa topic copy SOURCE TARGET --partitions 1".',
       'wide needs 4 replicas, but only 3 brokers are alive. Start more nodes, or write "replicas: 3".',
     ],
   )

@@ -1,16 +1,18 @@
 /** Shows the progress of a long copy on stderr: in place on a terminal, and otherwise as a line every few seconds. */
+import type { ClientFlags } from '../shared/base-command.ts'
 import { cutOff, Progress, say, terminalWidth } from '../shared/output.ts'
-import type { RouteFlags } from './flags.ts'
+
+type OutputFlags = Pick<ClientFlags, 'json' | 'verbose'>
 
 const lineMs = 10_000
 
 export class ProgressReport {
-  readonly #flags: RouteFlags
+  readonly #flags: OutputFlags
   readonly #progress = new Progress()
   #printedAt = performance.now()
   #retry = { message: '', at: -Infinity }
 
-  constructor(flags: RouteFlags) {
+  constructor(flags: OutputFlags) {
     this.#flags = flags
   }
 

@@ -105,7 +105,7 @@ export const effects: Readonly<Record<string, Rule<Effect>>> = {
   'stream skip': 'destroys',
   'stream reset': withFlag('execute', 'destroys'),
   ...reads('topic', 'list', 'describe', 'export'),
-  ...changes('topic', 'create'),
+  ...changes('topic', 'create', 'copy'),
   ...destroys('topic', 'delete', 'empty', 'apply'),
   'topic alter': byConfigs,
   ...reads('transaction', 'list', 'describe'),

@@ -1,5 +1,6 @@
 /** Registers `samsa topic` and its subcommands. */
 import type { CliCommand } from '../shared/base-command.ts'
+import { declareTopicCopy } from './copy-flags.ts'
 import {
   declareTopicCreate,
   declareTopicList,
@@ -21,6 +22,7 @@ export function addTopic(program: CliCommand): void {
   declareTopicList(topic).handler(async () => (await load()).topicList)
   declareTopicDescribe(topic).handler(async () => (await import('./describe.ts')).topicDescribe)
   declareTopicAlter(topic).handler(async () => (await import('./alter.ts')).topicAlter)
+  declareTopicCopy(topic).handler(async () => (await import('./copy.ts')).topicCopy)
   addRemoval(topic)
   addTopicsFile(topic)
 }

@@ -11,6 +11,7 @@ import { isOpenTransaction, listTransactions } from '../../../../lib/client/admi
 import { listUsers } from '../../../../lib/client/admin/users.ts'
 import type { Cluster } from '../../../../lib/client/cluster.ts'
 import { wholeRanges } from '../../../../lib/client/consumer/ranges.ts'
+import { logOf } from '../../mirror/clusters.ts'
 
 export const limitMs = 60_000
 
@@ -65,6 +66,12 @@ const hasPartitions = async (truth: Truth, length: number) => (await partitionsO
 const hasOneReplica = async (truth: Truth) => (await partitionsOf(truth)).every(({ replicas }) => replicas.length === 1)
 const hasConfig = async ({ client, name }: Truth) =>
   (await describeConfigs(client, { type: 'topic', name }, limitMs, ['segment.ms']))[0].value === '7200000'
+async function copiedRecords(truth: Truth): Promise<number> {
+  const name = `${truth.name}-copy`
+  const partitions = await partitionsOf({ ...truth, name })
+  const logs = await Promise.all(partitions.map(({ partition }) => logOf(truth.client, name, partition)))
+  return logs.flatMap(({ records }) => records).length
+}
 const offsetsOf = ({ client, name }: Truth) => currentPositions(client, { groupId: name, isShare: false }, limitMs)
 const hasAcl = async ({ client, name }: Truth) =>
   (await listAcls(client, { principal: `User:${name}` }, limitMs)).length > 0
@@ -220,6 +227,14 @@ export const changes: Readonly<Record<string, Row>> = {
     input: 'topics: { @: { partitions: 3, config: { segment.ms: 2h, min.cleanable.dirty.ratio: RATIO } } }',
     invalid: '--verbose',
     effects: altered,
+  },
+  'topic copy': {
+    needs: 'topic',
+    words: '@ @-copy -p 3 --partitioner murmur2',
+    invalid: '--group missing',
+    mayFail: 'offline',
+    second: 6,
+    effects: (truth) => [copiedRecords(truth).then((records) => records === 2)],
   },
   'topic delete': {
     needs: 'topic',

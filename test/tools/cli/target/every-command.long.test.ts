@@ -27,7 +27,7 @@ const expected = {
     cluster maintenance enable, cluster maintenance disable, cluster rebalance, cluster enable-share-groups, config set,
     config unset, connect run, leader elect, quorum add-voter, quorum transfer, quota set, reassign execute,
     reassign cancel, reassign status --throttle=1M, schema register, schema set, schema takeover, stream run,
-    topic create, topic alter, user create, user create --generate`),
+    topic create, topic alter, topic copy, user create, user create --generate`),
   destroys: list(`
     mirror reset,
     restore, acl remove, cluster decommission, cluster unregister, cluster finalize-upgrade, config set retention.ms=1,
