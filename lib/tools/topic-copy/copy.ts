@@ -12,7 +12,7 @@ import { GroupCoordinator } from '../../client/group-coordinator.ts'
 import { duration, plural } from '../../common/quantities.ts'
 import { exit, Failure } from '../common/failure.ts'
 import { untilWritable } from '../common/writable-topics.ts'
-import { configValue, heldConfigs, isHeld, savedConfigs, setConfigs, untilHeld } from './held-configs.ts'
+import { configValue, heldConfigs, isHeld, savedConfigs, setConfigs, untilApplied } from './held-configs.ts'
 import { copyGroup, type CopyJob, findTopics, partitionsOf } from './job.ts'
 import type { KeyEvidence, Partitioner } from './partitioners.ts'
 import { copiedEnds, type CopyPlan, isNewTarget, planCopy, targetConflict } from './plan.ts'
@@ -67,7 +67,8 @@ export async function runCopy(job: CopyJob, partitioner: Partitioner, evidence: 
         },
       )
     // A deleted topic causes many kinds of errors, none of which names the cause.
-    if (stored !== undefined && !error.retriable) await requireSameTopics(job, stored.header)
+    const mayBeDeleted = !error.retriable || error.code === 'UNKNOWN_TOPIC_OR_PARTITION'
+    if (stored !== undefined && mayBeDeleted) await requireSameTopics(job, stored.header)
     throw error
   }
 }
@@ -144,8 +145,8 @@ async function holdConfigs(
 ): Promise<void> {
   const { header } = stored
   if (plan.stored === undefined) {
-    await transactions.commit(stored)
-    return untilHeld(job)
+    await untilApplied(job, 'held')
+    return transactions.commit(stored)
   }
   const configs = await describeConfigs(job.cluster, { type: 'topic', name: job.target }, job.timeoutMs)
   const wasHeld = header.isHeld || isHeld(configs)
@@ -154,12 +155,13 @@ async function holdConfigs(
   header.isHeld = true
   await transactions.commit(stored)
   await setConfigs(job, heldConfigs(configs))
-  await untilHeld(job)
+  await untilApplied(job, 'held')
 }
 
 async function restoreConfigs(job: CopyJob, stored: StoredCopy, transactions: CopyTransactions): Promise<void> {
   if (!stored.header.isHeld) return
   await setConfigs(job, stored.header.savedConfigs)
+  await untilApplied(job, 'restored')
   stored.header.isHeld = false
   await transactions.commit(stored)
 }

@@ -2,8 +2,9 @@
  * Some configs would reject, change or delete copied records before they are verified. The copy *holds* them at
  * harmless values while it writes and verifies, and restores them afterwards.
  */
+import { awaitAgreement } from '../../client/admin/broker-agreement.ts'
 import { alterConfigs, type ConfigEntry, topicsConfigsOn } from '../../client/admin/configs.ts'
-import { ClientError } from '../../client/errors.ts'
+import { ClientError, isTransient } from '../../client/errors.ts'
 import { type Configs, restoringConfig } from '../../common/backup.ts'
 import { maxLongText } from '../../config/define.ts'
 import type { CopyJob } from './job.ts'
@@ -73,15 +74,21 @@ export function setConfigs({ cluster, target, timeoutMs }: CopyJob, values: Save
   return alterConfigs(cluster, { type: 'topic', name: target }, changes, timeoutMs)
 }
 
-/** Waits until the leaders of the target hold the configs, which Kafka's brokers apply later. Throws KafkaError. */
-export function untilHeld({ cluster, target, timeoutMs }: CopyJob): Promise<void> {
-  return cluster.retry(timeoutMs, async () => {
+/**
+ * Waits until the target's configs are in force, because Kafka's brokers apply a change after the response. The leaders
+ * must have it, and the other brokers get a limited time. Throws KafkaError.
+ */
+export async function untilApplied(job: CopyJob, state: 'held' | 'restored'): Promise<void> {
+  const { cluster, target, timeoutMs } = job
+  const check = async (): Promise<void> => {
     cluster.markStale(target)
     const topic = await cluster.topic(target)
     for (const id of new Set(topic.partitions.map(({ partition }) => cluster.ledPartition(topic, partition).leader))) {
-      const configs = await topicsConfigsOn(await cluster.broker(id), [target], null)
-      if (!isHeld(configs.get(target) ?? []))
+      const configs = (await topicsConfigsOn(await cluster.broker(id), [target], null)).get(target)
+      if (configs === undefined || isHeld(configs) !== (state === 'held'))
         throw new ClientError('timeout', `Broker ${id} has not applied the configs of topic "${target}".`)
     }
-  })
+  }
+  await cluster.retry(timeoutMs, check, isTransient)
+  await awaitAgreement(cluster, [target], '', timeoutMs)
 }

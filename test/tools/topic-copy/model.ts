@@ -1,9 +1,11 @@
 /** One random copy, with a model of the records that its target must have. Each function throws at a violation. */
 import assert from 'node:assert/strict'
+import { awaitAgreement } from '../../../lib/client/admin/broker-agreement.ts'
 import { wholeRanges } from '../../../lib/client/consumer/ranges.ts'
 import { BatchingProducer } from '../../../lib/client/producer/producer.ts'
 import { TransactionalProducer } from '../../../lib/client/producer/transactional-producer.ts'
 import { loadCodecs } from '../../../lib/protocol/records/codecs.ts'
+import { untilWritable } from '../../../lib/tools/common/writable-topics.ts'
 import { range } from '../../support/range.ts'
 import { type Seeded, seeded } from '../../support/seed.ts'
 import { until } from '../../support/waiting.ts'
@@ -72,6 +74,13 @@ class Source {
       this.history.sort((a, b) => a.id - b.id)
     }
     return mode === 'open' ? end : end(mode !== 'abort')
+  }
+
+  /** Waits until all brokers know the partitions, which takes a moment on Apache Kafka. */
+  async visible() {
+    const partitions = new Map([[this.name, this.partitions]])
+    await untilWritable(this.#copies.client, partitions, 60_000)
+    await awaitAgreement(this.#copies.client, [this.name], '', 60_000)
   }
 
   /** Waits for the markers of all ended transactions. */
@@ -178,9 +187,10 @@ export async function checkRandomCopy(copies: Copies, seed: number): Promise<str
   const random = seeded(seed)
   const source = new Source(copies, random)
   const [target, partitions] = [`target-${seed}`, 1 + random.below(8)]
-  const compaction = { 'cleanup.policy': 'compact', 'segment.ms': '1', 'min.cleanable.dirty.ratio': '0' }
+  const compaction = { 'cleanup.policy': 'compact', 'segment.ms': '1', 'min.cleanable.dirty.ratio': '0.01' }
   const configs = { 'max.message.bytes': random.pick(['2000', '1000000']), ...(source.isCompacted ? compaction : {}) }
   await copies.admin.createTopic(source.name, { partitions: source.partitions, configs })
+  await source.visible()
   const writeSome = async () => {
     for (let writes = random.below(8); writes > 0; writes--) await source.write()
   }
@@ -190,8 +200,7 @@ export async function checkRandomCopy(copies: Copies, seed: number): Promise<str
   if (random.below(3) === 0) {
     await writeSome()
     await copies.admin.createPartitions(source.name, (source.partitions += 1 + random.below(4)))
-    copies.client.markStale(source.name)
-    await copies.client.topic(source.name)
+    await source.visible()
     events.push('increase')
   }
   await writeSome()
