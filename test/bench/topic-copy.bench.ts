@@ -85,7 +85,9 @@ for (const round of range(Number(options.rounds))) {
     await delay(3000)
   }
   const { mirror, copy } = results
-  const copying = copy.seconds - JSON.parse(copy.stdout).verifyMs / 1000
+  const { verifiedRecords, verifyMs } = JSON.parse(copy.stdout)
+  if (verifiedRecords !== records) throw new Error(`the copy has ${verifiedRecords} of ${records} records`)
+  const copying = copy.seconds - verifyMs / 1000
   ratios['without the verification'].push(mirror.seconds / copying)
   ratios['with the verification'].push(mirror.seconds / copy.seconds)
   console.log(

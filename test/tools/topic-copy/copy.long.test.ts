@@ -71,6 +71,20 @@ t.test('needs --partitioner if the keys do not show it, and then creates nothing
   assertMatch(t, await copy('custom custom-2 -p 2'), { code: 0, report: { partitioner: 'crc32', records: 0 } })
 })
 
+t.test('keeps the order of each key across many partitions, fetches and transactions', async (t) => {
+  await admin.createTopic('wide', { partitions: 130 })
+  const records = range(4000).map((index) => {
+    // Half of the records have one key, so that its partition needs many fetches.
+    const key = Buffer.from(`key-${index % 2 === 0 ? 0 : index % 1000}`)
+    return { key, value: Buffer.from(String(index).padEnd(3000)), timestamp: 1 + ((index * 7919) % 1000) }
+  })
+  await send('wide', records)
+  assertMatch(t, await (await start('wide wide-7 -p 7', { tickMs: 50 })).ended, { code: 0 })
+  const byKey = (list) =>
+    list.map(({ key, value }) => [String(key), Number(String(value))]).sort(([a], [b]) => a.localeCompare(b))
+  t.strictSame(byKey((await logs('wide-7')).flat()), byKey(records))
+})
+
 t.test('a dry run changes nothing', async (t) => {
   await source('dry', undefined, { 'segment.ms': '7200000' })
   const before = [await admin.listTopics(), await admin.listGroups()]
