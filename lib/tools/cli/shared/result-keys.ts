@@ -62,6 +62,8 @@ const keysByCommand: Readonly<Record<string, string>> = {
   'stream reset': 'topics',
   topic: 'topics',
   'topic create': 'topics errors',
+  'topic copy':
+    'partitions records bytes verifiedRecords abortedRecords deletedOffsets remainingRecords openTransactions groups warnings',
   'topic delete': 'deleted errors',
   'topic empty': 'emptied errors ranges',
   'topic apply': 'changes errors undeclared',

@@ -81,7 +81,7 @@ t.test('pruning affects only declared principals, and never locks out its caller
   await apply(`${own}acls: [allow ops to all cluster, allow ops to all old]`)
   const [ops, others] = [await login('ops', 'ops-secret'), await output('acl list billing')]
   for (const text of [`${own}acls: []`, 'acls: [deny everyone to alter cluster]', 'users: { ops: { state: absent } }'])
-    assertMatch(t, await apply(`topics: { early: {} }\n${text}`, `--prune ${ops}`), {
+    assertMatch(t, await apply(`topics: { old: {} }\n${text}`, `--prune ${ops}`), {
       code: 6,
       changes: false,
       stderr: /could lock out User:ops/,
@@ -130,7 +130,7 @@ t.test('a cluster without security skips the ACLs at its start, but apply reject
     program,
   ]
   assertMatch(t, await samsa(words, { cwd, env }), {
-    code: 1,
+    code: 6,
     stdout: /^user billing /m,
     stderr: /Skipping \d+ ACLs[^]*No ACL, quota or user was changed/,
   })
