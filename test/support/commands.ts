@@ -80,8 +80,8 @@ export async function runCommand(
 }
 
 /** Returns functions that run a command line with these options. `output` throws if the command fails. */
-export function commandsWith(options: () => Parameters<typeof runCommand>[1]) {
-  const run = (command: string, input = '') => runCommand(command.split(' '), { ...options(), input })
+export function commandsWith(options: () => Parameters<typeof runCommand>[1], execute = runCommand) {
+  const run = (command: string, input = '') => execute(command.split(' '), { ...options(), input })
   return { run, output: async (command: string, input = '') => stdoutOf(command, await run(command, input)) }
 }
 

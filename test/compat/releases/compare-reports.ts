@@ -14,8 +14,10 @@ const stopped = { stopped: '--bootstrap 127.0.0.1:1' }
 /** Returns whether every difference from a release is an addition, or has a known reason. This build is the first. */
 export async function compareReports(programs: ReadonlyMap<string, string>, only: RegExp): Promise<boolean> {
   const teardowns = []
-  const cluster = await startCluster({ teardown: (end) => teardowns.push(end) })
   const [own, ...releases] = programs.keys()
+  const cluster = await startCluster({ teardown: (end) => teardowns.push(end) }, (words, { env, ...options }) =>
+    runChild(process.execPath, [programs.get(own), ...words], { ...options, env: { ...process.env, ...env } }),
+  )
   const found = new Map<string, string[]>()
   let count = 0
   try {

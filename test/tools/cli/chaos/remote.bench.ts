@@ -5,12 +5,11 @@
  *   --runs N               the number of runs of each scenario (10)
  */
 import { once } from 'node:events'
-import { readdir, writeFile } from 'node:fs/promises'
+import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
-import { classPath, installKafka, startKafka } from '../../../bench/apache-kafka.ts'
-import { runChild } from '../../../support/children.ts'
+import { installKafka, startKafka } from '../../../bench/apache-kafka.ts'
 import { removeClusterFolder, removeFolder } from '../../../support/node-process.ts'
 import { range } from '../../../support/range.ts'
 import { countMissing, scenarioFolder, startSecuredCluster, uncleanFlags } from './remote-scenes.ts'
@@ -38,11 +37,12 @@ async function kafka() {
   return {
     flags,
     async dump(topic) {
-      const { leader } = JSON.parse(await must(`samsa topic describe ${topic} --json ${flags}`)).topics[0].partitions[0]
-      const dir = join(cluster.dataDirs[leader - 1], `${topic}-0`)
+      const { topics } = JSON.parse(await must(`samsa topic describe ${topic} --json ${flags}`))
+      const dir = join(cluster.dataDirs[topics[0].partitionList[0].leader - 1], `${topic}-0`)
       const files = (await readdir(dir)).filter((name) => name.endsWith('.log')).map((name) => join(dir, name))
-      const args = [...classPath(libs), 'kafka.tools.DumpLogSegments', '--print-data-log', '--files', files.join()]
-      return (await runChild('java', args)).stdout
+      // The records are not compressed, and each value is followed by its number of headers, which is 0.
+      const segments = await Promise.all(files.map((file) => readFile(file, 'latin1')))
+      return segments.join('').replaceAll('\0', '\n')
     },
     end: () => (server.close(), cluster.end().then(() => removeFolder(cwd))),
   }

@@ -28,10 +28,10 @@ const settings = {
 }
 
 /** Starts the cluster. Node 1 never fails, so the true state is read from it. */
-export async function startCluster(t: Pick<Test, 'teardown'>) {
+export async function startCluster(t: Pick<Test, 'teardown'>, execute?: Parameters<typeof commandsWith>[1]) {
   const cwd = await temporaryFolder()
   const env = { SAMSA_PROFILES_FILE: join(cwd, 'profiles.json'), SAMSA_BOOTSTRAP: '', SAMSA_DIR: '' }
-  const { run, output } = commandsWith(() => ({ cwd, env }))
+  const { run, output } = commandsWith(() => ({ cwd, env }), execute)
   t.teardown(() => run('down --wipe --grace 1').then(() => removeFolder(cwd)))
   const { nodes } = JSON.parse(
     await output(`up --nodes 4 --port 0 --timeout 120 --json ${setOptions(settings).trim()}`),
