@@ -1,5 +1,5 @@
 /** Reads what the operating system knows about processes: from /proc on Linux, and from `ps` on other Unix systems. */
-import { execFile } from 'node:child_process'
+import { execFile, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, readlinkSync } from 'node:fs'
 import { readdir, readFile, readlink } from 'node:fs/promises'
 import { isLinux, isWindows } from './system.ts'
@@ -120,6 +120,21 @@ export async function isExiting(pid: number): Promise<boolean> {
 export async function holdsResources(pid: number): Promise<boolean> {
   if (!hasProcessTable()) return processExists(pid)
   return isLinux ? isExiting(pid) : processExists(pid) && (await processEntry(pid)) !== undefined
+}
+
+/** Returns a process and its descendants within its group. A daemon has left that tree, or that group. */
+export async function processTree(root: number): Promise<readonly number[]> {
+  const rows = isLinux
+    ? await Promise.all(
+        (await procPids()).map(async (pid) => [pid, ...(await statFields(pid)).slice(1, 3).map(Number)]),
+      )
+    : spawnSync('ps', ['-A', '-o', 'pid=,ppid=,pgid='], { encoding: 'utf8' })
+        .stdout.split('\n')
+        .map((line) => line.trim().split(/ +/).map(Number))
+  const tree = [root]
+  for (const parent of tree)
+    for (const [pid = 0, of, group] of rows) if (of === parent && group === root) tree.push(pid)
+  return tree
 }
 
 /** Whether a process group consists only of zombies, which a container without an init process never reaps. */

@@ -6,6 +6,7 @@ import { parse } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { isatty } from 'node:tty'
 import crossSpawn from 'cross-spawn'
+import { processTree } from './process-table.ts'
 import { hasLiveProcesses, signalTree } from './process-trees.ts'
 import { isWindows, windowsProgram } from './system.ts'
 
@@ -66,20 +67,55 @@ export async function startCommand(
   return { child, sharesTerminal, exited, signal, stop }
 }
 
-/** Calls `start`, and ends that child and its descendants if this process exits before the child does. */
-export function guarded(start: () => ChildProcess): ChildProcess {
-  watchdog ??= startWatchdog()
-  const child = start()
-  return child.pid === undefined ? child : child.once('exit', guard(child))
+/** How long a script that repairs a real cluster may take to exit after SIGTERM. */
+const repairMs = 30_000
+
+/**
+ * Starts a script that may start daemons, such as a broker that it has killed. Only the script and its current
+ * descendants are ever signalled, and nothing is after it has exited. Throws system errors.
+ */
+export async function startRepairScript(
+  [program = '', ...args]: readonly string[],
+  options: Pick<SpawnOptions, 'stdio' | 'env'>,
+): Promise<Pick<UserCommand, 'exited' | 'stop'>> {
+  if (isWindows) return startCommand([program, ...args], options)
+  const child = guarded(() => spawn(program, args, { ...options, detached: true }), 'tree')
+  const exited: UserCommand['exited'] = new Promise((resolve) => {
+    child.once('exit', (code, signal) => resolve({ code, signal }))
+  })
+  await once(child, 'spawn')
+  const stop = async (): Promise<boolean> => {
+    if (child.pid === undefined || (child.exitCode ?? child.signalCode) !== null) return true
+    for (const pid of await processTree(child.pid))
+      try {
+        process.kill(pid, 'SIGTERM')
+      } catch {
+        // The process has exited in the meantime.
+      }
+    const isInTime = await Promise.race([exited.then(() => true), delay(repairMs, false, { ref: false })])
+    if (!isInTime) child.kill('SIGKILL')
+    return isInTime
+  }
+  return { exited, stop }
 }
 
-/** The standard input of the watchdog. Each line lists the pids of all running commands. */
-let watchdog: Socket | undefined
-const guards = new Set<{ readonly pid: number | undefined }>()
+/** The processes that the watchdog ends: the whole group of a command, or only its descendants. */
+type Scope = 'group' | 'tree'
 
-function guard({ pid }: ChildProcess): () => void {
-  const entry = { pid }
-  const report = (): void => void watchdog?.write(`${[...new Set([...guards].map((each) => each.pid))].join(' ')}\n`)
+/** Calls `start`, and ends that child and its descendants if this process exits before the child does. */
+export function guarded(start: () => ChildProcess, scope: Scope = 'group'): ChildProcess {
+  watchdog ??= startWatchdog()
+  const child = start()
+  return child.pid === undefined ? child : child.once('exit', guard(child, scope))
+}
+
+/** The standard input of the watchdog. Each line lists the pids of all running commands, with "t" for a tree. */
+let watchdog: Socket | undefined
+const guards = new Set<{ readonly name: string }>()
+
+function guard({ pid }: ChildProcess, scope: Scope = 'group'): () => void {
+  const entry = { name: `${scope === 'tree' ? 't' : ''}${pid}` }
+  const report = (): void => void watchdog?.write(`${[...new Set([...guards].map((each) => each.name))].join(' ')}\n`)
   guards.add(entry)
   report()
   return () => {
@@ -98,7 +134,9 @@ descendants() {
   echo $1
   for child in $(cat /proc/$1/task/*/children || pgrep -P $1); do kill -s 0 -- -$child || descendants $child; done
 }
-targets=$(for pid in $commands; do if kill -s 0 -- -$pid; then echo -$pid; else descendants $pid; fi; done)
+targets=$(for pid in $commands; do
+  if [ $pid = \${pid#t} ] && kill -s 0 -- -$pid; then echo -$pid; else descendants \${pid#t}; fi
+done)
 for signal in TERM CONT ${'0 '.repeat(graceMs / 1000 - 1)}KILL; do
   targets=$(for target in $targets; do kill -s $signal -- $target && echo $target; done)
   [ -n "$targets" ] || exit

@@ -1,7 +1,8 @@
 /** Prepares a run on a cluster that Samsa does not control, and removes what that run has created. */
-import { deleteGroups } from '../../client/admin/groups.ts'
+import { deleteGroups, listGroups } from '../../client/admin/groups.ts'
 import { describeQuorum } from '../../client/admin/quorum.ts'
 import { deleteTopics } from '../../client/admin/topics.ts'
+import { topicsGap } from '../../client/admin/views.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { checkCode, isTransient } from '../../client/errors.ts'
 import { type AclOperation, operationCodes } from '../../common/acls.ts'
@@ -27,7 +28,9 @@ const timeoutMs: Millis = 15_000
 
 /** Finds out what the client can observe, and returns the options for it. Throws KafkaError. */
 export async function surveyCluster(cluster: Cluster, options: RunOptions): Promise<RunOptions> {
-  const gaps = ['The run saw neither the processes nor the logs of the nodes, so it cannot tell a crash from a fault.']
+  const gaps = [
+    'The run saw neither the processes nor the logs of the nodes, so it cannot tell whether the scenario has caused a fault.',
+  ]
   const attempt = <T>(work: Promise<T>, consequence: string): Promise<T | undefined> =>
     work.catch((error: unknown) => void gaps.push(`${consequence} ${messageOf(error).split('\n')[0]}`))
   const { isSamsa } = await cluster.anyBroker()
@@ -36,6 +39,8 @@ export async function surveyCluster(cluster: Cluster, options: RunOptions): Prom
     compareDurability(cluster, options),
     'The settings of other topics were not compared.',
   )
+  if (durability !== undefined && (await topicsGap(cluster, 'userTopics', timeoutMs)) !== undefined)
+    gaps.push('The settings of the topics that this client may not describe were not compared.')
   const sessionTimeoutMs = await sessionTimeoutOf(cluster, options).catch(() => undefined)
   if (sessionTimeoutMs === undefined)
     gaps.push(
@@ -46,7 +51,13 @@ export async function surveyCluster(cluster: Cluster, options: RunOptions): Prom
     ...options,
     isPeer: !isSamsa,
     // Other applications share the cluster, so the reads follow the rate of the writes, and the polls are rarer.
-    observation: { ...rates, pollMs: 200, rereadRate: options.rate, ...(quorum && { quorumPollMs: 1000 }) },
+    observation: {
+      ...rates,
+      pollMs: 200,
+      rereadRate: options.rate,
+      followerReadBack: Math.min(rates.followerReadBack, Math.ceil(options.rate / 10)),
+      ...(quorum && { quorumPollMs: 1000 }),
+    },
     comparison: {
       ...durability,
       warnings: [...(durability?.warnings ?? []), ...gaps],
@@ -94,18 +105,33 @@ async function isDenied(cluster: Cluster, key: string, keyType: number): Promise
   return errorName(errorCode).endsWith('AUTHORIZATION_FAILED')
 }
 
+/** The topics and groups of a run that may exist. */
+interface Resources {
+  readonly topics: readonly string[]
+  readonly groups: readonly string[]
+}
+
+/** Returns the resources of a run that deletes nothing. Some workloads delete their groups themselves. */
+export async function keptResources(cluster: Cluster, options: RunOptions): Promise<Resources> {
+  const existing = await listGroups(cluster, timeoutMs).catch(() => undefined)
+  const groups = groupsOf(options).filter((name) => existing?.some(({ groupId }) => groupId === name) ?? true)
+  return { topics: topicsOf(options), groups }
+}
+
 /** Deletes the groups and the topics of a run. Returns those that may remain. */
-export async function removeResources(
-  cluster: Cluster,
-  options: RunOptions,
-): Promise<{ readonly topics: readonly string[]; readonly groups: readonly string[] }> {
+export async function removeResources(cluster: Cluster, options: RunOptions): Promise<Resources> {
+  const { clock } = cluster.deps
   const absent = /^(UNKNOWN_TOPIC_|GROUP_ID_NOT_FOUND)/
-  const remaining = (names: readonly string[], remove: typeof deleteTopics): Promise<readonly string[]> =>
-    remove(cluster, names, timeoutMs).then(
-      (outcomes) =>
-        outcomes.flatMap(({ name, error }) => (error === undefined || absent.test(error.error) ? [] : name)),
-      () => names,
-    )
+  const remaining = async (names: readonly string[], remove: typeof deleteTopics): Promise<readonly string[]> => {
+    for (const deadline = clock.monotonic() + timeoutMs; ; await cluster.delay(250)) {
+      const outcomes = await remove(cluster, names, timeoutMs).catch(() => undefined)
+      if (outcomes === undefined) return names
+      const failed = outcomes.filter(({ error }) => error !== undefined && !absent.test(error.error))
+      // The coordinator may not have processed the departure of the last member yet.
+      const isEarly = failed.some(({ error }) => error?.error === 'NON_EMPTY_GROUP')
+      if (!isEarly || clock.monotonic() >= deadline) return failed.map(({ name }) => name)
+    }
+  }
   const groups = await remaining(groupsOf(options), deleteGroups)
   return { groups, topics: await remaining(topicsOf(options), deleteTopics) }
 }

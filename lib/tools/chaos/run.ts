@@ -26,6 +26,7 @@ import { mixedTopics } from './mixed/workload.ts'
 import { defaultObservationRates, mixedObservationRates, type ObservationRates } from './observation-rates.ts'
 import { defaultPace, type RunPace } from './pace.ts'
 import { Recorder } from './recorder.ts'
+import { AbandonedRunError, raceAbort, UnhealthyClusterError } from './run-errors.ts'
 import { remoteFaults } from './remote-faults.ts'
 import { type FaultRecording, playScenario, recordFaults, type Scenario } from './scenario.ts'
 import { startJobs } from './start-jobs.ts'
@@ -129,17 +130,6 @@ export interface RunView {
   readonly anomalies: number
 }
 
-/** Thrown if the cluster is unhealthy before the first fault, in which case a run would prove nothing. */
-export class UnhealthyClusterError extends Error {
-  override readonly name = 'UnhealthyClusterError'
-  readonly partitions: readonly PartitionView[]
-
-  constructor(problem: string, partitions: readonly PartitionView[]) {
-    super(problem)
-    this.partitions = partitions
-  }
-}
-
 function observationOf({ observation, workload }: RunOptions): ObservationRates {
   return (
     observation ?? (workload === 'mixed' || workload === 'engine' ? mixedObservationRates : defaultObservationRates)
@@ -158,6 +148,7 @@ export class ChaosRun {
   readonly #signal: AbortSignal
   readonly #clients: Cluster[] = []
   readonly #jobs: Job[] = []
+  readonly #abandoned = new AbortController()
   #phase: Phase = 'starting'
   #waitingFor: string | undefined
   #recording: FaultRecording | undefined
@@ -215,9 +206,9 @@ export class ChaosRun {
     return faultScript(faults, this.#injector.commands, worst?.fault?.id)
   }
 
-  /** Heals all faults and restarts all nodes. */
-  async restore(): Promise<void> {
-    await this.#injector.restore()
+  /** Skips the recovery and the verdict of a run that is ending early. `run` heals, stops its clients, and throws. */
+  abandon(): void {
+    this.#abandoned.abort(new AbandonedRunError())
   }
 
   /** Runs the workload and the faults. Throws if the run cannot start, for example if the topic cannot be created. */
@@ -225,6 +216,7 @@ export class ChaosRun {
     const { hasExternalFaults = false } = this.#options
     const parts = { recorder: this.#recorder, clock: this.#deps.client.clock, pace: this.#pace }
     const context = { ...this.#options, ...parts, newClient: this.#client.bind(this) }
+    const unlessAbandoned = <T>(work: Promise<T>): Promise<T> => raceAbort(work, this.#abandoned.signal)
     try {
       const listCrashes = await this.#deps.watchCrashes?.()
       await this.#createTopic()
@@ -239,18 +231,18 @@ export class ChaosRun {
       this.#phase = 'running'
       const scenarioFailure = await this.#injectFaults()
       this.#phase = 'recovering'
-      const isSettled = await this.#recover(context)
+      const isSettled = await unlessAbandoned(this.#recover(context))
       await this.#recording?.end()
       const remaining = this.#options.comparison?.isRemote === true ? this.#waitingFor : undefined
       this.#waitingFor = undefined
       this.#phase = 'reading'
-      const ends = await readAll(context)
+      const ends = await unlessAbandoned(readAll(context))
       const lastEnds = ends.map((end) => end?.[1])
       const finish = async (job: Job): Promise<void> => {
         await job.finish?.(lastEnds, isSettled)
         await job.stop()
       }
-      const isFinished = await this.#succeed(this.#jobs.map(finish))
+      const isFinished = await unlessAbandoned(this.#succeed(this.#jobs.map(finish)))
       this.#watcher.stop()
       await watching
       // This also counts a node that has exited during the final checks.
@@ -303,7 +295,11 @@ export class ChaosRun {
 
   async #play(scenario: Scenario): Promise<string | undefined> {
     const { clock } = this.#deps.client
-    const recording = recordFaults(scenario.observe ?? remoteFaults(this.#watcher), this.#faultLog, clock)
+    const recording = recordFaults(
+      scenario.observe ?? remoteFaults(this.#watcher, this.#faultLog.now),
+      this.#faultLog,
+      clock,
+    )
     this.#recording = recording
     this.#injector.expectExits()
     this.#waitingFor = `${scenario.name ?? 'the scenario'} has not exited`
@@ -360,7 +356,8 @@ export class ChaosRun {
     await this.#succeed([this.#injector.restore()])
     // The last faults of a scenario have been in force until now.
     if (this.#options.scenario?.observe !== undefined) this.#recording?.healAll()
-    const obstacle = await this.#untilHealthy(this.#recorder.now())
+    const obstacle = await this.#untilHealthy(this.#recorder.now(), this.#abandoned.signal)
+    this.#abandoned.signal.throwIfAborted()
     if (obstacle !== undefined) this.#recorder.trouble('recovery', `${obstacle} after ${context.recoveryMs} ms`)
     const isDrained = await this.#succeed(this.#jobs.map(async (job) => job.drain?.()))
     return obstacle === undefined && isDrained && (await this.#succeed([settleHighWatermarks(context)]))

@@ -122,13 +122,15 @@ export class Progress {
       this.#pausesMs[step] = Math.max(this.#pausesMs[step] ?? 0, Math.min(at, (step + 1) * this.#stepMs) - since)
   }
 
-  /** Returns the charts, which end with the last complete step of the load. */
+  /** Returns the charts, which end with the last complete step of the load, or with its only step. */
   charts(rateTitle: string, pauseTitle: string): readonly ReportChart[] {
     const steps = this.#counts.findLastIndex((count) => count > 0)
     const chartOf = (title: string, unit: ReportChart['unit'], values: readonly number[]): ReportChart => {
-      const points = values
-        .slice(0, Math.max(0, steps))
-        .map((value, step) => [(step + 1) * this.#stepMs, Math.round(value)] as const)
+      const ends = values
+        .slice(0, steps < 0 ? 0 : Math.max(1, steps))
+        .map((value, step) => [Math.min((step + 1) * this.#stepMs, this.#durationMs), Math.round(value)] as const)
+      // A line needs two points.
+      const points = [...ends.slice(0, 1).map(([, value]) => [0, value] as const), ...ends]
       return { title, unit, durationMs: this.#durationMs, points }
     }
     const rates = this.#counts.map((count) => (count * 1000) / this.#stepMs)

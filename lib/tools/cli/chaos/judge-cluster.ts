@@ -9,7 +9,8 @@ import { runDefaults } from '../../chaos/core/schedule.ts'
 import type { Result } from '../../chaos/core/verdict.ts'
 import type { ChaosDeps } from '../../chaos/deps.ts'
 import { parseTimeLimit } from '../../chaos/fault-values.ts'
-import { ChaosRun, type RunOptions, scheduleOf, UnhealthyClusterError } from '../../chaos/run.ts'
+import { ChaosRun, type RunOptions, scheduleOf } from '../../chaos/run.ts'
+import { AbandonedRunError, UnhealthyClusterError } from '../../chaos/run-errors.ts'
 import { exit, Failure } from '../../common/failure.ts'
 import { HistoryFile, reportPathOf, scriptPathOf } from '../../local-chaos/history-file.ts'
 import { dirFlag } from '../../local-cluster/cluster-files.ts'
@@ -79,6 +80,9 @@ export async function judgeCluster(site: RunSite, scenario: readonly string[], g
     await writeRunReports(verdict, place, flags)
     await report(verdict, flags, place)
     return !hasFailed && verdict.ended?.reason === 'interrupted' ? exit.interrupted : exitCodeOf(verdict)
+  } catch (error) {
+    if (error instanceof AbandonedRunError) return exit.interrupted
+    throw error
   } finally {
     release()
   }
@@ -138,19 +142,17 @@ function showFault(line: string, names: Map<number, string>, screen: ChaosScreen
   screen.fault(event, names.get(event.id) ?? '')
 }
 
-/** The first signal ends the run with a verdict. The second skips the verdict, but still cleans up. */
+/**
+ * The first signal ends the run with a verdict, and the second without one. The order is the same: the script ends, the
+ * faults are healed, the clients stop, and only then are their resources deleted.
+ */
 function stopOnSignal(stop: AbortController, run: ChaosRun, site: RunSite): () => void {
   return onTermination(() => {
-    if (!stop.signal.aborted) {
-      stop.abort()
-      return
-    }
-    say(`${site.dir === undefined ? 'Cleaning up' : 'Healing all faults'}, without a verdict.`)
-    void run
-      .restore()
-      .then(() => site.cleanUp(undefined))
-      .catch((error: unknown) => say(String(error)))
-      .finally(() => process.exit(exit.interrupted))
+    if (!stop.signal.aborted) return stop.abort()
+    say(
+      `${site.dir === undefined ? 'Cleaning up after the script has exited' : 'Healing all faults'}, without a verdict.`,
+    )
+    run.abandon()
   })
 }
 

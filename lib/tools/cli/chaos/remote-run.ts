@@ -5,6 +5,7 @@ import { enumeration } from '../../../common/enumeration.ts'
 import { systemRandom } from '../../../common/system-deps.ts'
 import type { ChaosDeps } from '../../chaos/deps.ts'
 import {
+  keptResources,
   remotePrefix,
   remoteWorkloads,
   removeResources,
@@ -12,7 +13,7 @@ import {
   surveyCluster,
 } from '../../chaos/remote-cluster.ts'
 import { noActions } from '../../chaos/remote-faults.ts'
-import { groupsOf, type RunOptions, topicsOf } from '../../chaos/run.ts'
+import type { RunOptions } from '../../chaos/run.ts'
 import type { Scenario } from '../../chaos/scenario.ts'
 import { usageFailure } from '../../common/failure.ts'
 import { createHistoriesFolder } from '../../local-chaos/history-file.ts'
@@ -26,7 +27,7 @@ import type { ChaosRunFlags } from './flags.ts'
 import { judgeCluster } from './judge-cluster.ts'
 import { leftoverNotes } from './leftovers.ts'
 import { loadOptions } from './load-options.ts'
-import { runScript, runVariables } from './scenario-script.ts'
+import { runRemoteScript, runVariables } from './scenario-script.ts'
 
 /** Runs on the cluster that `--bootstrap` or `--profile` selects. Throws Failure. */
 export function runRemotely(scenario: readonly string[], given: ChaosRunFlags): Promise<number> {
@@ -57,7 +58,7 @@ async function runOn(
   const load = loadOptions(brokers, flags, flags.seed ?? systemRandom.below(1_000_000_000))
   const surveyed = await surveyCluster(cluster, { ...load, topic: load.topic.replace('chaos-', remotePrefix) })
   const play: Scenario['play'] = (signal, replicas) =>
-    runScript(command, { ...variablesOf(target, flags), ...runVariables(surveyed.topic, replicas) }, 2, signal)
+    runRemoteScript(command, { ...variablesOf(target, flags), ...runVariables(surveyed.topic, replicas) }, signal)
   const name = target.profile === undefined ? target.addresses : `profile "${target.profile.name}"`
   const options: RunOptions = {
     ...surveyed,
@@ -78,8 +79,7 @@ async function runOn(
   }
   const selection = selectionFlags(target, flags)
   const cleanUp = async (): Promise<void> => {
-    const all = { topics: topicsOf(options), groups: groupsOf(options) }
-    const { topics, groups } = flags.keepTopics === true ? all : await removeResources(cluster, options)
+    const { topics, groups } = await (flags.keepTopics === true ? keptResources : removeResources)(cluster, options)
     for (const note of leftoverNotes(topics, groups, selection)) say(note)
   }
   const site = { options, deps, home: await createHistoriesFolder(), dir: undefined, selection, cleanUp }

@@ -1,7 +1,7 @@
 /** The scenario of `samsa chaos run -- COMMAND`: the user's process, and the faults of the local cluster. */
 import type { Fault } from '../../../common/faults.ts'
 import type { NodeId } from '../../../common/ids.ts'
-import { startCommand } from '../../../platform/user-command.ts'
+import { startCommand, startRepairScript, type UserCommand } from '../../../platform/user-command.ts'
 import { faultsOfNode, type Scenario } from '../../chaos/scenario.ts'
 import { activeFaults } from '../../local-cluster/active-faults.ts'
 import { processesOf } from '../../local-chaos/node-processes.ts'
@@ -46,28 +46,50 @@ export function runVariables(topic: string, [leader, ...followers]: readonly Nod
   return { SAMSA_CHAOS_TOPIC: topic, SAMSA_CHAOS_LEADER: String(leader), SAMSA_CHAOS_FOLLOWERS: followers.join(' ') }
 }
 
-/** Runs a scenario's command with additional variables. Rejects if it fails. */
-export async function runScript(
+/** Runs the command of a local scenario with additional variables. Rejects if it fails. */
+async function runScript(
   command: readonly string[],
   variables: NodeJS.ProcessEnv,
   output: Output,
   signal: AbortSignal,
 ): Promise<void> {
   if (signal.aborted) return
-  const env = { ...process.env, ...variables }
-  const script = await startCommand(command, { stdio: ['ignore', output, output], env })
+  const script = await startCommand(command, {
+    stdio: ['ignore', output, output],
+    env: { ...process.env, ...variables },
+  })
   const kill = (): void => script.signal('SIGKILL')
-  // The grace period lets an interrupted script undo the faults that only it knows.
-  const interrupt = (): void => void script.stop()
-  signal.addEventListener('abort', interrupt)
   process.on('exit', kill)
   try {
-    const ending = await script.exited
-    if (ending.code !== 0) throw new Error(`"${command[0]}" exited with ${ending.code ?? ending.signal}`)
+    await awaitScript(script, command, signal)
   } finally {
-    signal.removeEventListener('abort', interrupt)
     process.off('exit', kill)
     // A background job of the script must not inject faults during the recovery.
     kill()
   }
+}
+
+/** Runs the command of a remote scenario. The processes that it leaves behind may be brokers, so they keep running. */
+export async function runRemoteScript(
+  command: readonly string[],
+  variables: NodeJS.ProcessEnv,
+  signal: AbortSignal,
+): Promise<void> {
+  if (signal.aborted) return
+  const script = await startRepairScript(command, { stdio: ['ignore', 2, 2], env: { ...process.env, ...variables } })
+  await awaitScript(script, command, signal)
+}
+
+async function awaitScript(
+  script: Pick<UserCommand, 'exited' | 'stop'>,
+  [program]: readonly string[],
+  signal: AbortSignal,
+): Promise<void> {
+  // The grace period lets an interrupted script undo the faults that only it knows.
+  const interrupt = (): void => void script.stop()
+  if (signal.aborted) interrupt()
+  signal.addEventListener('abort', interrupt)
+  const ending = await script.exited
+  signal.removeEventListener('abort', interrupt)
+  if (ending.code !== 0) throw new Error(`"${program}" exited with ${ending.code ?? ending.signal}`)
 }

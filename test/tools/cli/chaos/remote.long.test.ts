@@ -1,6 +1,8 @@
 /** `samsa chaos run` judges a secured cluster through the protocol alone, and changes nothing outside its prefix. */
+import { writeFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import t from 'tap'
+import { processEntry } from '../../../../lib/platform/process-table.ts'
 import { assertExcludes, assertMatch } from '../../../support/assertions.ts'
 import { withoutOpenssl } from '../../../support/certificates.ts'
 import { startChild } from '../../../support/children.ts'
@@ -46,7 +48,7 @@ t.test('a run on a remote cluster', { skip: withoutOpenssl }, async (t) => {
       assertMatch(t, await verdictOf(`--workload ${workload} -- ${restart}`), {
         result: 'passed',
         cluster: 'remote (profile "staging"), 3 brokers in racks a (1), b (2), c (3)',
-        warnings: [/^The run saw neither the processes nor the logs/],
+        warnings: [/^The run saw neither the processes nor the logs/, /may not describe were not compared/],
       })
   })
 
@@ -68,10 +70,12 @@ t.test('a run on a remote cluster', { skip: withoutOpenssl }, async (t) => {
   })
 
   t.test('the commands in its messages delete what --keep-topics has kept', async (t) => {
-    const { stderr } = await shell(`${remote} --workload transactions --keep-topics -- true`)
-    const commands = stderr.match(/(?<=")samsa (topic delete|group delete) [^"]*/g)
-    t.equal(commands.length, 2)
-    for (const command of commands) await must(command)
+    for (const [workload, count] of Object.entries({ transactions: 2, groups: 1 })) {
+      const { stderr } = await shell(`${remote} --workload ${workload} --keep-topics -- true`)
+      const commands = stderr.match(/(?<=")samsa (topic delete|group delete) [^"]*/g)
+      t.equal(commands.length, count)
+      for (const command of commands) await must(command)
+    }
   })
 
   t.test('Ctrl-C lets the script repair its fault', async (t) => {
@@ -83,6 +87,24 @@ t.test('a run on a remote cluster', { skip: withoutOpenssl }, async (t) => {
     child.process.kill('SIGINT')
     await child.ended
     t.equal(child.ending().code, 130, child.stdout() + child.stderr())
+  })
+
+  t.test('a daemon of the script survives, and a second Ctrl-C waits for its repair', async (t) => {
+    const daemon = (name) => `(sleep 600 >/dev/null 2>&1 & echo $! >${name})`
+    const script = `trap "sleep 1; sh repair" EXIT; trap "exit 1" TERM; ${daemon('first')}; echo began >&2; sleep 600`
+    await writeFile(resolve(cwd, 'repair'), daemon('second'))
+    const line = `exec ${remote} --workload groups -- sh -c '${script}'`
+    const child = await startChild('sh', ['-c', line], { cwd, env })
+    await until('the script', () => child.stderr().includes('began'), 300_000)
+    await until('the second signal', () => child.process.kill('SIGINT') && child.stderr().includes('without a verdict'))
+    await child.ended
+    const pids = (await must('cat first second')).trim().split('\n').map(Number)
+    const entries = await Promise.all(pids.map(processEntry))
+    await shell(`kill ${pids.join(' ')}`)
+    t.strictSame(
+      [child.ending().code, ...entries.map((entry) => entry?.command.trim())],
+      [130, 'sleep 600', 'sleep 600'],
+    )
   })
 
   t.test('a missing permission ends the run before its script starts', async (t) => {
