@@ -73,7 +73,13 @@ export async function runCopy(job: CopyJob, partitioner: Partitioner, evidence: 
   }
 }
 
-const fencingErrors: ReadonlySet<KafkaError['code']> = new Set(['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH'])
+/** The error of a fenced producer depends on its request, and on whether its transaction is already aborted. */
+const fencingErrors: ReadonlySet<KafkaError['code']> = new Set([
+  'PRODUCER_FENCED',
+  'INVALID_PRODUCER_EPOCH',
+  'INVALID_TXN_STATE',
+  'TRANSACTION_ABORTABLE',
+])
 
 /** Throws Failure if more records would damage the order of the keys in the target. Throws KafkaError. */
 export async function requireContinuable(job: CopyJob, plan: CopyPlan, partitioner: Partitioner): Promise<void> {
