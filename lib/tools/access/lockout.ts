@@ -5,7 +5,7 @@ import { type AccessStep, grantsAdministration, without } from './plan.ts'
 
 /** The known facts about the client that makes the changes. */
 export interface Caller {
-  /** Undefined if the cluster derives it from a certificate or a token. */
+  /** Undefined unless the client logs in with a name and a password. */
   readonly principal: string | undefined
   /** False unless the cluster's config shows it. */
   readonly isSuperUser: boolean
@@ -49,11 +49,8 @@ export function lockoutOf(
     if (lost !== undefined) return `it would remove "${describeAcl(lost)}"`
   }
   const closes = caller.isOpenByDefault && before.length === 0 && added.length > 0
-  if (
-    closes &&
-    !added.some((acl) => grantsAdministration(acl) && acl.principal === (caller.principal ?? acl.principal))
-  )
-    return 'the first ACLs on the cluster would not allow that user to alter it from any address'
+  if (closes && !added.some((acl) => grantsAdministration(acl) && acl.principal === caller.principal))
+    return 'they create the first ACLs on the cluster, and none is known to let it alter the cluster from any address'
   return undefined
 }
 

@@ -12,6 +12,7 @@ import { listOffsets } from '../../client/admin/offsets.ts'
 import { type Range, wholeRanges } from '../../client/consumer/ranges.ts'
 import { KafkaError } from '../../client/errors.ts'
 import type { Offset, Timestamp } from '../../common/ids.ts'
+import { plural } from '../../common/quantities.ts'
 import { exit, Failure, failureOf } from '../common/failure.ts'
 import { isMirrorOffset } from '../mirror/route.ts'
 import { type CopyJob, partitionsOf } from './job.ts'
@@ -33,7 +34,7 @@ export interface GroupStart {
   readonly repeated: number
 }
 
-/** The result for one group. A group is `kept` if it has its own offsets in the target. */
+/** The result for one group. A group is `kept` if it has begun to read the target, and lacks no offset there. */
 export type GroupOutcome = { readonly group: string } & (
   | ({ readonly state: 'positioned' } & GroupStart)
   | { readonly state: 'kept' }
@@ -94,8 +95,11 @@ async function positionGroup(
 ): Promise<GroupOutcome> {
   const { groupId, offsets, hasMembers, error } = group
   if (error !== undefined) throw error
-  if (offsets.some(({ topic, metadata }) => topic === job.target && metadata !== positionedByCopy))
-    return { group: groupId, state: 'kept' }
+  const inTarget = offsets.filter(({ topic }) => topic === job.target)
+  // A group that has begun to read the target keeps its offsets, but needs one in every partition to skip nothing.
+  const hasBegun = inTarget.some(({ metadata }) => metadata !== positionedByCopy)
+  const kept = new Set(hasBegun ? inTarget.map(({ partition }) => partition) : [])
+  if (kept.size === job.partitions) return { group: groupId, state: 'kept' }
   if (hasMembers) {
     const failure = new Failure(exit.conflict, `cannot position group "${groupId}": it has members.`, {
       advice: 'Stop its consumers, and run the same command again.',
@@ -106,13 +110,19 @@ async function positionGroup(
   const read = new Map(
     offsets.flatMap(({ topic, partition, offset }) => (topic === job.source ? [[partition, offset]] : [])),
   )
-  const start = await findStart(job, await readUnread(job, stored, read), ends)
-  const positions = start.offsets.map((offset, partition) => ({
-    topic: job.target,
-    partition,
-    offset,
-    metadata: positionedByCopy,
-  }))
+  const { deleted, ...start } = await findStart(job, await readUnread(job, stored, read), ends, kept)
+  if (deleted > 0) {
+    const problem = `"${job.target}" no longer has ${plural(deleted, 'record')} that the group has not read`
+    const failure = new Failure(exit.conflict, `cannot position group "${groupId}": ${problem}.`, {
+      advice: `Keep "${job.source}". Let the group read it to its end, and run the same command again.`,
+      resource: groupId,
+    })
+    return { group: groupId, state: 'failed', failure }
+  }
+  for (const { partition, offset } of inTarget) if (kept.has(partition)) start.offsets[partition] = offset
+  const positions = start.offsets
+    .map((offset, partition) => ({ topic: job.target, partition, offset, metadata: positionedByCopy }))
+    .filter(({ partition }) => !kept.has(partition))
   await setGroupPositions(job.cluster, group, positions, job.timeoutMs)
   return { group: groupId, state: 'positioned', ...start }
 }
@@ -170,9 +180,11 @@ async function readUnread(
   return { fingerprints, partitions, isComplete }
 }
 
-async function findStart(job: CopyJob, unread: Unread, ends: readonly Offset[]): Promise<GroupStart> {
-  const start = { offsets: [] as Offset[], unread: 0, repeated: 0 }
+/** Finds the start in the partitions other than `kept`, and counts the unread records that the target has deleted. */
+async function findStart(job: CopyJob, unread: Unread, ends: readonly Offset[], kept: ReadonlySet<number>) {
+  const start = { offsets: [] as Offset[], unread: 0, repeated: 0, deleted: 0 }
   for (const range of await wholeRanges(job.cluster, partitionsOf(job.target, job.partitions), job.timeoutMs)) {
+    if (kept.has(range.partition)) continue
     const { records = 0, earliest = Infinity } = unread.partitions[range.partition] ?? {}
     const to = ends[range.partition] ?? range.to
     const from = unread.isComplete ? await firstOffsetAt(job, { ...range, to }, earliest) : range.from
@@ -189,7 +201,9 @@ async function findStart(job: CopyJob, unread: Unread, ends: readonly Offset[]):
     await visitRecords(job, { ...range, from, to }, visit)
     // Wrong matches can only raise one number, and compaction of the target can only lower it.
     const unreadHere = Math.min(matching, records)
-    start.offsets.push(offset ?? to)
+    start.offsets[range.partition] = offset ?? to
+    // Compaction does not advance the start of a log.
+    if (range.from > 0) start.deleted += records - unreadHere
     start.unread += unreadHere
     start.repeated += following - unreadHere
   }

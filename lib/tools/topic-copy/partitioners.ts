@@ -25,7 +25,7 @@ export interface SampledKey extends Readonly<Record<Partitioner, number>> {
 /** The conclusions from a sample. */
 export interface KeyEvidence {
   readonly verdict: Partitioner | 'onePartition' | 'noKeys' | 'tooFewKeys' | 'neither'
-  /** The partitioners that explain the keys only if the topic once had fewer partitions. */
+  /** The partitioners for which enough keys show that the topic once had fewer partitions. */
   readonly grownWith: readonly Partitioner[]
 }
 
@@ -42,11 +42,15 @@ export function judgeKeys(keys: readonly SampledKey[], partitions: number): KeyE
     .flatMap((partitioner) => {
       const hashed = keys.filter((key) => key[partitioner] >= 0)
       const counts = explainingCounts(hashed, partitioner, partitions)
-      return counts === undefined ? [] : [{ partitioner, counts, bits: evidenceBits(hashed, counts, partitions) }]
+      if (counts === undefined) return []
+      // A stray key of another client fits some earlier count by chance, and may be newer than the key's other records.
+      const moved = hashed.filter((key) => key[partitioner] % partitions !== key.partition).length
+      const hasGrown = (moved - counts.length + 1) * Math.log2(partitions) >= requiredBits
+      return [{ partitioner, hasGrown, bits: evidenceBits(hashed, counts, partitions) }]
     })
     .sort((a, b) => b.bits - a.bits)
   const [best, second] = matches
-  const grownWith = matches.flatMap(({ partitioner, counts }) => (counts.length > 1 ? partitioner : []))
+  const grownWith = matches.flatMap(({ partitioner, hasGrown }) => (hasGrown ? partitioner : []))
   if (best === undefined) return { verdict: 'neither', grownWith }
   const isClear = best.bits - Math.max(0, second?.bits ?? 0) >= requiredBits
   return { verdict: isClear ? best.partitioner : 'tooFewKeys', grownWith }

@@ -9,7 +9,7 @@ import { KafkaError } from '../../client/errors.ts'
 import type { Offset, Timestamp } from '../../common/ids.ts'
 import { plural } from '../../common/quantities.ts'
 import { exit, Failure, noSuchTopic } from '../common/failure.ts'
-import { heldConfigs, isHeld, ownConfigs } from './held-configs.ts'
+import { configValue, heldConfigs, isHeld, ownConfigs } from './held-configs.ts'
 import { copyGroup, type CopyJob, findTopics, partitionsOf } from './job.ts'
 import { visitRecords } from './range-reader.ts'
 import { type StoredCopy, type Trace, traceOf } from './stored-copy.ts'
@@ -18,7 +18,10 @@ import { type StoredCopy, type Trace, traceOf } from './stored-copy.ts'
 export interface CopyPlan {
   readonly plannedAt: Timestamp
   readonly source: TopicInfo
+  /** The configs of the source, with `retention.bytes` as the target needs it. */
   readonly sourceConfigs: readonly ConfigEntry[]
+  /** The target's `retention.bytes`, if it is higher than the source's. */
+  readonly raisedRetention: string | undefined
   /** The target as the first run creates it. */
   readonly newTopic: NewTopic
   readonly hasTarget: boolean
@@ -41,7 +44,13 @@ export async function planCopy(
   // A copy announces its target before it creates it, so the offsets must be read after the topics.
   const { source, target } = await findTopics(job)
   if (source === undefined) throw noSuchTopic(job.source)
-  const sourceConfigs = await describeConfigs(cluster, { type: 'topic', name: job.source }, timeoutMs)
+  const described = await describeConfigs(cluster, { type: 'topic', name: job.source }, timeoutMs)
+  const raisedRetention = retentionFor(described, source.partitions.length, job.partitions)
+  const sourceConfigs = described.map((entry): ConfigEntry =>
+    entry.name === 'retention.bytes' && raisedRetention !== undefined
+      ? { ...entry, value: raisedRetention, source: 'topic' }
+      : entry,
+  )
   if (isHeld(sourceConfigs))
     throw new Failure(exit.conflict, `topic "${job.source}" is the target of a copy that has not finished.`, {
       advice: 'Finish that copy first, because the topic does not have its final configs yet.',
@@ -66,6 +75,7 @@ export async function planCopy(
     plannedAt,
     source,
     sourceConfigs,
+    raisedRetention,
     newTopic,
     hasTarget,
     wasTargetDeleted,
@@ -73,6 +83,13 @@ export async function planCopy(
     whole,
     remaining,
   }
+}
+
+/** `retention.bytes` limits each partition, so fewer partitions need a higher limit to hold the same records. */
+function retentionFor(configs: readonly ConfigEntry[], from: number, to: number): string | undefined {
+  const limit = Number(configValue(configs, 'retention.bytes'))
+  const raised = Math.ceil((limit * from) / to)
+  return limit > 0 && to < from && Number.isSafeInteger(raised) ? String(raised) : undefined
 }
 
 /** Returns the lowest replica count, without the replicas that a reassignment is about to remove. */

@@ -38,10 +38,25 @@ export interface YamlEntry {
 }
 
 /** Returns the non-empty documents of a file, or no documents if the file has syntax errors. */
-export function parseYamlTree(text: string): {
+export function parseYamlTree(text: string): YamlTree {
+  const { documents, mistakes } = readTree(text)
+  const lines = mistakes.length === 0 ? [] : text.split('\n')
+  // The parser's messages quote the text, which may be a password that the user has written by mistake.
+  const hidden = 'invalid syntax; write "password: { env: NAME }" or "password: { file: PATH }".'
+  return {
+    documents,
+    mistakes: mistakes.map((error) =>
+      /\bpassword["']?\s*:/i.test(lines[error.line - 1] ?? '') ? { ...error, text: hidden } : error,
+    ),
+  }
+}
+
+interface YamlTree {
   readonly documents: readonly YamlValue[]
   readonly mistakes: readonly FileError[]
-} {
+}
+
+function readTree(text: string): YamlTree {
   const lines = new LineCounter()
   const lineAt = (offset: number): number => lines.linePos(offset).line
   const parsed = [...parseAllDocuments(text, { lineCounter: lines, schema: 'failsafe', uniqueKeys: false })]

@@ -159,3 +159,10 @@ t.test('a caller with an unknown principal may be any administrator', async (t) 
     ['it would remove "allow CN=ops to alter cluster"', undefined, undefined],
   )
 })
+
+t.test('a caller with an unknown principal cannot create the first ACL on a cluster that is open', async (t) => {
+  const steps = [{ kind: 'acl', action: 'create', acl: aclOf('allow ops to all cluster') }]
+  const isRefused = (principal) =>
+    lockoutOf([], steps, { principal, isSuperUser: false, isOpenByDefault: true }, ['alter']) !== undefined
+  t.strictSame([undefined, 'User:ann', 'User:ops'].map(isRefused), [true, true, false])
+})

@@ -297,6 +297,26 @@ t.test('positions groups, except those that are active or have moved', async (t)
   })
 })
 
+t.test('completes the offsets of a group that has moved, and fails for one whose records are gone', async (t) => {
+  await source('moved')
+  const commit = (groupId: string, topic: string, offset: number) =>
+    setGroupPositions(client, { groupId, isShare: false }, [{ topic, partition: 0, offset }], 3_600_000)
+  for (const group of ['early', 'late']) await commit(group, 'moved', 0)
+  await copy('moved moved-2 -p 2')
+  await commit('early', 'moved-2', 7)
+  assertMatch(t, await copy('moved moved-2 -p 2 --group early'), { code: 0, report: { groups: [{ offsets: [7, 0] }] } })
+  await run('topic empty moved-2')
+  assertMatch(t, await copy('moved moved-2 -p 2 --group late'), refusal('no longer has 100 records'))
+})
+
+t.test('fewer partitions get a higher retention.bytes', async (t) => {
+  await source('limited', numbered(0, 100), { 'retention.bytes': '1000000' })
+  assertMatch(t, await copy('limited limited-2 -p 2'), { code: 0, report: { warnings: [/retention.bytes=1500000/] } })
+  await copy('limited limited-4 -p 4')
+  const limits = [await ownConfigs('limited-2'), await ownConfigs('limited-4')]
+  t.strictSame(limits, [{ 'retention.bytes': '1500000' }, { 'retention.bytes': '1000000' }])
+})
+
 t.test('positions a share group', async (t) => {
   await source('queue')
   await commit('workers', readBelow('queue', 70), true)

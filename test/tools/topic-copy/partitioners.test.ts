@@ -38,6 +38,13 @@ for (const partitioner of ['murmur2', 'crc32']) {
   })
 }
 
+t.test('a few keys of another client are no evidence of an increase', async (t) => {
+  for (let stray = 0; stray < 50; stray++) {
+    const keys = sample(200, ({ murmur2, crc32 }, index) => (index >> 1 === stray ? crc32 : murmur2) % 6)
+    t.strictSame(judgeKeys(keys, 6).grownWith, [], String(stray))
+  }
+})
+
 t.test('does not guess', async (t) => {
   const verdict = (count: number, choose, partitions = 6) => judgeKeys(sample(count, choose), partitions).verdict
   t.equal(

@@ -85,6 +85,10 @@ t.test('every mistake is reported with its line, and without a password', async 
     [],
   )
   t.equal(advice.includes('hunter2'), false)
+  for (const start of '*|>&!@%`"[{') {
+    const error = await read(`users:\n  a:\n    password: ${start}hunter2\n`).catch((thrown) => thrown)
+    t.strictSame([error.exitCode, error.advice.includes('hunter2')], [2, false], start)
+  }
 })
 
 t.test('an exported entry is read back exactly, whatever its names are', async (t) => {

@@ -110,6 +110,10 @@ async function validate(job: CopyJob, plan: CopyPlan, partitioner: Partitioner, 
     })
   }
   if (plan.wasTargetDeleted) job.onWarning(`"${job.target}" was deleted since the last copy, so the copy starts again.`)
+  if (plan.raisedRetention !== undefined)
+    job.onWarning(
+      `"${job.target}" gets retention.bytes=${plan.raisedRetention}, because that limit applies to each of its fewer partitions.`,
+    )
   const subjects = await subjectsOfSource(job)
   if (subjects.length > 0)
     job.onWarning(
