@@ -7,10 +7,34 @@ export interface Output {
 }
 
 /** The differences that are not additions. Each pattern matches "RELEASE: CONDITION: COMMAND: DIFFERENCE". */
-export const knownDifferences: readonly { readonly pattern: RegExp; readonly reason: string }[] = []
+export const knownDifferences: readonly { readonly pattern: RegExp; readonly reason: string }[] = [
+  {
+    pattern: /leaderless: topic describe( --json)?: exit code 0 became 3/,
+    reason: 'Without a controller, 0.7.0 reported that no partition has a problem, although that is unknown.',
+  },
+  {
+    pattern: /leaderless: cluster unregister( --json)?: exit code 6 became 3/,
+    reason: 'Without a controller, 0.7.0 reported that a dead broker is alive.',
+  },
+  { pattern: / \[\] became false$/, reason: 'A list that is unknown is no longer empty.' },
+  {
+    pattern: /: status( --json: \.outdatedNodes|: the text ".*Warning: nodes?)/,
+    reason: 'Not a difference: a release warns that the nodes run another build.',
+  },
+  {
+    pattern:
+      /: (cluster (rebalance|decommission|maintenance enable)|leader elect|quorum transfer)( --json)?: (the text|\.)/,
+    reason: 'Not a difference: the builds take turns, and each finds the replicas where the previous one has put them.',
+  },
+  {
+    pattern: /leaderless: .* \.failures\.0\.(error|message) /,
+    reason: 'Not a difference: the last error before a timeout varies.',
+  },
+]
 
 /** The keys whose values differ between two runs of one build. */
-const volatileKey = /^(id|file|password|time|at|.*Ms|.*At|.*Epoch|.*Offset|highWatermark|lag|.*[bB]ytes)$/
+const volatileKey =
+  /^(id|file|password|time|at|producerId|undeclared|.*Ms|.*Ago|.*At|.*Epoch|.*Offset|highWatermark|lag|.*[bB]ytes)$/
 
 /** Returns the first difference that is not an addition, or undefined if there is none. */
 export function differenceOf(released: Output, own: Output): string | undefined {
@@ -49,7 +73,7 @@ function changedValue(before: unknown, after: unknown, path: string): string | u
 /** Text may gain words and columns. Numbers and ids are ignored, because the JSON output has them too. */
 function missingWord(before: string, after: string): string | undefined {
   const [old, now] = [before, after].map(
-    (text) => text.replaceAll(/(?<![\w@-])[\w-]{22,24}(?![\w-])|\d[\d.,]*( ?m?s\b)?/g, '#').match(/\S+/g) ?? [],
+    (text) => text.replaceAll(/(?<![\w@-])[\w-]{22,24}(?![\w-])|\d[\d.,]*( ?(m?s|min)\b)?/g, '#').match(/\S+/g) ?? [],
   )
   let next = 0
   for (const [index, word] of old.entries()) {

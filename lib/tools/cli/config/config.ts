@@ -158,7 +158,8 @@ function change(given: ConfigResource, requested: readonly ConfigChange[], flags
     const send = (validateOnly: boolean): Action =>
       forEachResource((name) =>
         alterConfigs(cluster, resourceOf(name), requested, timeoutMs, validateOnly).catch((error: unknown) => {
-          throw error instanceof ClientError ? error : failureFor(resourceOf(name), error)
+          // An outage ends the changes of all matching topics.
+          throw selection !== undefined && error instanceof ClientError ? error : failureFor(resourceOf(name), error)
         }),
       )
     const stage = { part: 'configs', names, isIrreversible: false, isAtomic: true }

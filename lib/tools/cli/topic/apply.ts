@@ -60,6 +60,7 @@ export async function topicApply(files: readonly string[], flags: TopicApplyFlag
       say(access === undefined ? 'All topics already match the files.' : 'The cluster already matches the files.')
     else if (isDryRun) say('Nothing was changed, because of --dry-run.')
     else if (failures.length === 0) say(`Done: ${plural(count, 'change')}.`)
+    else if (failures.length === failed.length && (access?.count ?? 0) > 0) say('All changes of access were made.')
     if (flags.json !== true && undeclared.length > 0)
       say(`Not in the files, and left unchanged: ${isDryRun ? enumeration(undeclared) : shortList(undeclared)}.`)
     if (isDryRun) noteGap(gap)
