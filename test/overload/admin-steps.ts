@@ -64,6 +64,7 @@ export const describingSteps: Steps = {
   DescribeQuorum: toAll(schemas.describeQuorum, {
     topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }],
   }),
+  DescribeClients: toAll(schemas.describeClients, { includeClients: true, topics: [] }),
   DescribeThrottledClients: toAll(schemas.describeThrottledClients),
   DescribeQuarantine: toAll(schemas.describeQuarantine),
   DescribeStore: toAll(schemas.describeStore),

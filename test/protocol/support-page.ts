@@ -111,6 +111,7 @@ const purposes: Readonly<Record<number, string>> = {
   10050: 'Returns the versions, configs, metrics, elections and log of a node (`samsa debug bundle`).',
   10051: 'Returns the growth of the replicas, and for how long brokers have been fenced (`samsa status`).',
   10052: 'Returns the events or the records of the metadata log (`samsa events`).',
+  10053: 'Returns the clients of a broker, and the last users of topics (`samsa clients`).',
 }
 
 function ownRow(api: ApiSchema): string {

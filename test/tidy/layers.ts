@@ -230,6 +230,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/client',
     'lib/common/acls.ts',
     'lib/common/chaos-charts.ts',
+    'lib/common/client-rejections.ts',
     'lib/common/config-value.ts',
     'lib/common/fault-table.ts',
     'lib/common/fault-text.ts',

@@ -3,6 +3,7 @@
  * receive. The lag is therefore 0 if only transaction markers, aborted records, or gaps left by compaction and
  * retention remain. The lag of a share group comes from the broker, and is the number of offsets that are not finished.
  */
+import { isProgramMetadata } from '../../common/retained-offsets.ts'
 import { assert } from '../../common/assert.ts'
 import type { Millis, Offset } from '../../common/ids.ts'
 import type { DeliveryActivity, UnacceptedCounts } from '../../common/share-groups.ts'
@@ -41,6 +42,8 @@ export interface GroupLag {
   readonly partitions: readonly PartitionLag[]
   /** The number of further topics with offsets, which the user may not describe. */
   readonly hiddenTopics: number
+  /** Set for the group of a stream program or a SQL statement. */
+  readonly isProgram?: true
 }
 
 /** A short timeout, because the result is still useful without the offsets from one leader. */
@@ -189,6 +192,7 @@ function* lagOf(
   return {
     group,
     hiddenTopics,
+    ...(isProgramMetadata(state.committed[0]?.metadata ?? '') && { isProgram: true }),
     partitions: yield* mapSteps(partitions, (partition): PartitionLag => {
       const key = partitionKey(partition)
       const { start = null, end = null } = bounds.get(key) ?? {}

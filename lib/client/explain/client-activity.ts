@@ -1,6 +1,8 @@
 /** Queries Samsa's nodes for the recent activity of a group's clients. Other Kafka brokers do not track it. */
+import type { ClientRejection } from '../../common/client-rejections.ts'
 import type { Millis, NodeId, Offset, Timestamp } from '../../common/ids.ts'
 import { describeGroupActivity } from '../../protocol/schemas/10005-describe-group-activity.ts'
+import { mergeRejections } from '../admin/clients.ts'
 import type { GroupDescription } from '../admin/groups.ts'
 import type { Cluster } from '../cluster.ts'
 import { ResponseError, ClientError } from '../errors.ts'
@@ -64,6 +66,8 @@ export interface ClientActivity {
   readonly ended: readonly EndedMember[]
   readonly fetches: readonly FetchActivity[]
   readonly refusals: readonly DeniedRequest[]
+  /** The requests that were rejected for other reasons than ACLs, most recent first. */
+  readonly rejections?: readonly ClientRejection[]
 }
 
 const maxWaitMs: Millis = 2000
@@ -109,6 +113,7 @@ export async function clientActivity(
     ended: (first?.ended ?? []).map(withTimestamp),
     fetches: responses.flatMap(({ fetches }) => fetches.map(withTimestamp)),
     refusals: responses.flatMap(({ refusals }) => refusals.map(withTimestamp)).sort((a, b) => b.at - a.at),
+    rejections: mergeRejections(responses.flatMap(({ rejections }) => rejections)),
   }
 }
 

@@ -2,7 +2,7 @@
 import { count, duration, plural } from '../../common/quantities.ts'
 import { partitionKey } from '../topic-partition.ts'
 import { median, progressOf } from './commit-rhythm.ts'
-import { type Finding, formatTime, type Health } from './finding.ts'
+import { type Finding, formatPartitions, formatTime, type Health } from './finding.ts'
 import type { GroupEvidence } from './group-evidence.ts'
 import { lagOf } from './lag-trend.ts'
 import { exitsOf } from './membership.ts'
@@ -44,6 +44,7 @@ export function diagnoseGroup(evidence: GroupEvidence): Diagnosis {
       group = caseOf(open)
     }
   }
+  if (verdicts.every(({ health }) => health === 'healthy')) verdicts.push(...withoutProgress(group))
   verdicts.sort(mostSevereFirst)
   const isHealthy = verdicts.every(({ health }) => health === 'healthy')
   const isCertain = verdicts.some(({ health, isProvisional }) => health === 'unhealthy' && isProvisional !== true)
@@ -66,6 +67,17 @@ export function findingOf(verdict: Verdict): Finding {
   const { cause, health, sentences, observations, possibleCauses = [], remedies = [], partitions = [] } = verdict
   const names = partitions.map(({ topic, partition }) => ({ topic, partition }))
   return { cause, health, sentences, observations, possibleCauses, remedies, partitions: names }
+}
+
+/** A group with unread records is healthy only once it has been seen to commit. */
+function withoutProgress({ name, all, open }: Case): readonly Verdict[] {
+  const waiting = partitionsOf(open).filter(({ unread }) => unread !== null)
+  if (waiting.length === 0 || all.some(({ movedAt }) => movedAt !== undefined)) return []
+  const sentences = [`${name} has unread records in ${formatPartitions(waiting)}, and has not been seen to commit yet.`]
+  const observations = [`The lag is ${count(lagOf(waiting))}.`]
+  return [
+    { cause: 'undetermined', health: 'uncertain', sentences, observations, partitions: waiting, isProvisional: true },
+  ]
 }
 
 function healthy(group: Case): Verdict {

@@ -65,7 +65,7 @@ export function rateGroup(
   diagnosis?: readonly Finding[],
 ): Rating {
   const { group, partitions } = lag
-  const findings = group.type === 'share' ? diagnoseShareGroup(lag) : diagnosis
+  const findings = diagnosis ?? (group.type === 'share' ? diagnoseShareGroup(lag) : undefined)
   const problem = findings === undefined ? withoutProgress(partitions, progress, now) : rateFindings(findings)
   if (problem !== undefined) return problem
   if (group.state === 'NotReady') return { status: 'stuck', cause: 'Its topics do not fit its topology.' }

@@ -295,6 +295,16 @@ function withoutProblems({ name, group, partitions, reported }: ShareCase): Verd
       ],
     }
   const inProgress = totalInFlight(partitions)?.inProgress ?? 0
+  if (reported.every(({ activity }) => activity.slowestAcceptedMs < 0))
+    return {
+      ...undetermined,
+      sentences: [
+        `${name} has accepted no record recently: ${count(inProgress)} in progress, ${count(lag - inProgress)} waiting.`,
+      ],
+      possibleCauses: [
+        'Its workers have just started, or the records have just arrived. Run this command again in a minute.',
+      ],
+    }
   return {
     ...healthy,
     sentences: [`${name} is working: ${count(inProgress)} in progress, ${count(lag - inProgress)} waiting.`],

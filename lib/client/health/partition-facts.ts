@@ -21,7 +21,7 @@ export async function partitionFacts(
   { visible: topics, hidden }: Pick<TopicsView, 'visible' | 'hidden'>,
   detailed: 'all' | 'outOfSync',
   timeoutMs: Millis,
-): Promise<readonly (PartitionFacts & { readonly partition?: number })[]> {
+): Promise<readonly PartitionFacts[]> {
   const names = topics
     .filter(
       ({ partitions }) => detailed === 'all' || partitions.some(({ isr, replicas }) => isr.length < replicas.length),

@@ -91,6 +91,7 @@ function warningFacts(
     inMaintenance: nodesInMaintenance(facts),
     losses: trends,
     disks: trends,
+    rejections: trends.flatMap(({ rejections = [] }) => rejections),
     absences: absences.filter(({ nodeId }) => absent.some(({ id }) => id === nodeId)),
     revivals: new Map(absent.map((node) => [node.id, revivalOf(node, facts)])),
   }

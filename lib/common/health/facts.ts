@@ -60,7 +60,9 @@ export interface BrokerFacts {
   readonly isCordoned: boolean | null
   readonly verdicts: BrokerHealth | null
   readonly store: StoreEntry | null
-  readonly trend: (DiskTrend & LossReport & PeerReport & Pick<WarningFacts, 'absences' | 'inMaintenance'>) | null
+  readonly trend:
+    | (DiskTrend & LossReport & PeerReport & Pick<WarningFacts, 'absences' | 'inMaintenance' | 'rejections'>)
+    | null
   readonly faults: readonly Fault[] | null
 }
 
@@ -94,6 +96,8 @@ export interface NodeFacts extends BrokerFacts {
 export interface PartitionFacts extends PartitionReplicas {
   /** The empty string if ACLs hide the topic. */
   readonly topic: string
+  /** Undefined if ACLs hide the topic. */
+  readonly partition?: number
   readonly removing: readonly NodeId[]
   /** The topic's setting, or 1 if no problem or warning can depend on it. */
   readonly minInsyncReplicas: number

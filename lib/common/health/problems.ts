@@ -1,8 +1,8 @@
 /** Derives the problems of a cluster from its observations. */
 import { describeFault, faultText } from '../fault-text.ts'
-import { countProblems } from '../partition-problems.ts'
+import { countProblems, type PartitionProblems, problemsOf } from '../partition-problems.ts'
 import { plural } from '../quantities.ts'
-import type { HealthFacts, NodeFacts } from './facts.ts'
+import type { HealthFacts, NodeFacts, PartitionFacts } from './facts.ts'
 import { nodeConditions } from './node-conditions.ts'
 import type { Problem } from './problem.ts'
 import { slowProblems } from './slow-problems.ts'
@@ -85,6 +85,26 @@ function partitionProblems({ controller, partitions }: HealthFacts): readonly Pr
     const count = counts[kind]
     const phrase = `${plural(count, 'partition is', 'partitions are')} ${state}`
     const summary = kind === 'offline' ? plural(count, 'partition has no leader', 'partitions have no leader') : phrase
-    return count === 0 ? [] : { kind, nodes: [], summary, message: `${phrase}.`, command: null }
+    if (count === 0) return []
+    const named = kind === 'underReplicated' ? {} : { partitions: examplesOf(kind, partitions) }
+    return { kind, nodes: [], summary, message: `${phrase}.`, command: null, ...named }
   })
+}
+
+const maxExamples = 10
+
+function examplesOf(
+  kind: keyof PartitionProblems,
+  partitions: readonly PartitionFacts[],
+): NonNullable<Problem['partitions']> {
+  return partitions
+    .filter((facts) => problemsOf(facts, facts.minInsyncReplicas)[kind])
+    .flatMap(({ topic, partition }) => (partition === undefined ? [] : { topic, partition }))
+    .sort(
+      (a, b) =>
+        Number(a.topic.startsWith('_')) - Number(b.topic.startsWith('_')) ||
+        a.topic.localeCompare(b.topic, 'en') ||
+        a.partition - b.partition,
+    )
+    .slice(0, maxExamples)
 }

@@ -1,4 +1,5 @@
 /** A warning of the health model, and the observations from which warnings are derived. */
+import type { ClientRejection } from '../client-rejections.ts'
 import type { Millis, NodeId } from '../ids.ts'
 
 /** A condition that may lead to an outage. */
@@ -11,6 +12,7 @@ export interface Warning {
     | 'partitionsInRack'
     | 'leaderImbalance'
     | 'maintenance'
+    | 'rejectedClient'
   /** The nodes that the warning is about, if any. */
   readonly nodes: readonly NodeId[]
   /** A phrase of a few words. */
@@ -59,6 +61,8 @@ export interface WarningFacts {
   readonly inMaintenance: readonly NodeId[]
   readonly losses: readonly LossReport[]
   readonly disks: readonly DiskTrend[]
+  /** The clients that brokers keep rejecting. */
+  readonly rejections?: readonly ClientRejection[]
   /** Lower bounds for the time for which nodes have been down. A node may be listed once for each observer. */
   readonly absences: readonly { readonly nodeId: NodeId; readonly absentMs: Millis }[]
   /** The command that brings an absent node back, if it belongs to a local cluster. */

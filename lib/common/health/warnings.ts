@@ -2,6 +2,7 @@
  * The warnings of the health model: conditions that cause no outage yet, each with the command that fixes it. Unlike
  * problems, they do not make a cluster unhealthy.
  */
+import { type ClientRejection, reasonOf, rejectionText } from '../client-rejections.ts'
 import { enumeration } from '../enumeration.ts'
 import type { Millis, NodeId } from '../ids.ts'
 import { bytes, count, duration, plural } from '../quantities.ts'
@@ -26,6 +27,7 @@ export function healthWarnings(facts: WarningFacts): readonly Warning[] {
     ...rackWarnings(facts),
     ...leaderWarning(facts),
     ...facts.inMaintenance.map(maintenanceWarning),
+    ...rejectionWarning(facts.rejections ?? []),
   ]
 }
 
@@ -121,4 +123,14 @@ function maintenanceWarning(id: NodeId): Warning {
   const summary = `Node ${id} is in maintenance mode`
   const message = `${summary}, so the other nodes lead its partitions.`
   return { kind: 'maintenance', nodes: [id], summary, message, command: `samsa cluster maintenance disable ${id}` }
+}
+
+function rejectionWarning(rejections: readonly ClientRejection[]): readonly Warning[] {
+  const [worst] = rejections.toSorted((a, b) => b.count - a.count)
+  if (worst === undefined) return []
+  const others = new Set(rejections.map(({ clientId, host, principal }) => `${host} ${principal} ${clientId}`)).size > 1
+  const client = `${worst.clientId === '' ? 'a client' : `client "${worst.clientId}"`} at ${worst.host}`
+  const summary = others ? 'Brokers keep rejecting several clients' : 'Brokers keep rejecting a client'
+  const message = `Brokers keep rejecting ${client}${others ? ', among others' : ''}. ${rejectionText(worst)}. ${reasonOf(worst.reason).remedy}`
+  return [{ kind: 'rejectedClient', nodes: [], summary, message, command: 'samsa clients --rejected' }]
 }

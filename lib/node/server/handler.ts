@@ -19,6 +19,8 @@ import type { Session } from './interception/session.ts'
 import type { Client, KnownActivity } from './monitoring/group-activity-types.ts'
 import type { RequestUsage } from './throttling/throttling.ts'
 import type { ThrottledClients } from './throttling/throttled-clients.ts'
+import type { ClientEntry, ClientTable } from './monitoring/client-table.ts'
+import type { TopicUse } from './monitoring/topic-use.ts'
 import type { ClusterEvents } from './monitoring/cluster-events.ts'
 import type { Trends } from './monitoring/trends.ts'
 import type { TrafficHistory } from './monitoring/traffic-history.ts'
@@ -52,6 +54,8 @@ export interface RequestContext extends ChangeOrigin {
   readonly releaseWhenSent?: ((buffers: readonly Buffer[]) => void) | undefined
   /** Whether the response may contain unread buffers (see `takeUnreadBuffer`). */
   readonly sendsFiles?: boolean | undefined
+  /** The client's entry in the client table. It is undefined for a request that another broker has relayed. */
+  readonly client?: ClientEntry | undefined
 }
 
 /** Space on the device with the data directory, in bytes. */
@@ -80,6 +84,8 @@ export interface Services {
   readonly fetchSessions: FetchSessions
   /** Returns the tracked activity of a group and of the given clients. */
   readonly groupActivity: { describe(groupId: string, others: readonly Client[], caller: AbortSignal): KnownActivity }
+  readonly clients: ClientTable
+  readonly topicUse: TopicUse
   readonly throttledClients: Pick<ThrottledClients, 'current'>
   /** Undefined unless the node has an HTTP listener. */
   readonly history?: RecentHistory | undefined

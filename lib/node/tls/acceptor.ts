@@ -25,6 +25,13 @@ type Secured = (socket: TLSSocket, principal: string) => void
 /** Maximum number of log lines per minute for each reason. */
 const logLinesPerMinute = 10
 
+interface AcceptorDeps {
+  readonly clock: Clock
+  readonly logger: Logger
+  /** Receives the address of each client whose handshake or certificate is rejected, and the reason. */
+  readonly onRejected?: (address: string, reason: string) => void
+}
+
 /** Accepts TLS connections. */
 export class TlsAcceptor {
   readonly #options: TlsOptions
@@ -34,7 +41,7 @@ export class TlsAcceptor {
   readonly #handshakes = new Map<string, Secured>()
   readonly #queue: HandshakeQueue
 
-  constructor(options: TlsOptions, { clock, logger }: { readonly clock: Clock; readonly logger: Logger }) {
+  constructor(options: TlsOptions, { clock, logger, onRejected }: AcceptorDeps) {
     this.#options = options
     this.#keys = options.keys()
     this.#server = createServer({
@@ -46,6 +53,7 @@ export class TlsAcceptor {
     const limit = new LogLimit(logLinesPerMinute)
     const logRejected = ({ authorizationError }: TLSSocket, remote: string | undefined): void => {
       const reason = String(authorizationError)
+      onRejected?.(remote ?? '', reason)
       const fields = limit.admit({ remote, reason }, reason, clock.monotonic())
       if (fields !== undefined) logger.warn(fields, 'closing connection: its certificate was rejected')
     }
@@ -61,6 +69,7 @@ export class TlsAcceptor {
       const remote = socket.remoteAddress
       socket.on('error', () => undefined).destroy()
       if (isRejected(socket)) return logRejected(socket, remote)
+      onRejected?.(remote ?? '', 'the certificate does not map to a user')
       const fields = limit.admit({ remote }, 'certificate', clock.monotonic())
       if (fields !== undefined) logger.warn(fields, 'closing connection: its certificate does not map to a user')
     })
@@ -71,6 +80,7 @@ export class TlsAcceptor {
       // This is how health checks and port scans disconnect, so it is not worth a warning.
       if (error.code === 'ECONNRESET') return logger.debug({ remote }, 'connection closed before its TLS handshake')
       const reason = error.message
+      onRejected?.(remote ?? '', error.code ?? reason)
       const fields = limit.admit({ remote, reason }, error.code ?? reason, clock.monotonic())
       if (fields !== undefined) logger.warn(fields, 'TLS handshake failed')
     })

@@ -3,6 +3,7 @@
  * clients. Each node tracks only the clients that connect to it, and only in memory.
  */
 import { api, array, bool, int16, int32, int64, string } from '../schema.ts'
+import { rejectionFields } from './10053-describe-clients.ts'
 
 const client = {
   clientId: string('0+'),
@@ -59,5 +60,7 @@ export const describeGroupActivity = api(10005, 'DescribeGroupActivity', '0', '0
       resourceType: string('0+'),
       resourceName: string('0+'),
     }),
+    /** The other rejected requests, most recent first. Without that permission, their principals are empty. */
+    rejections: array('0+', rejectionFields, { tag: 0 }),
   },
 })

@@ -1,5 +1,6 @@
 /** DescribeTrends (10051), version 0, a Samsa extension: returns what the receiving broker has observed over time. */
 import { api, array, int16, int32, int64, listOf, string } from '../schema.ts'
+import { rejectionFields } from './10053-describe-clients.ts'
 
 export const describeTrends = api(10051, 'DescribeTrends', '0', '0+', {
   request: {},
@@ -27,5 +28,7 @@ export const describeTrends = api(10051, 'DescribeTrends', '0', '0+', {
     lossPartitions: array('0+', { topic: string('0+'), partition: int32('0+') }, { tag: 2 }),
     /** The cluster ids of this broker and of a peer, if a recent handshake has failed because they differ. */
     clusterMismatch: string('0+', { nullable: '0+', default: null, tag: 3 }),
+    /** Some of the clients that the broker keeps rejecting. */
+    rejections: array('0+', rejectionFields, { tag: 4 }),
   },
 })

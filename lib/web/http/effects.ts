@@ -22,7 +22,7 @@ export const routeEffects: Readonly<Record<'reads' | 'changes', readonly string[
     ...under('GET /api/', 'session', 'live', 'cluster', 'health', 'quarantine', 'forks', 'traffic', 'topics', 'usage'),
     ...under('GET /api/', 'groups', 'groups/:group', 'groups/:group/explanation', 'lags', 'lags/history'),
     ...under('GET /api/', 'configs/:type/:name', 'reassignments', 'rebalance', 'transactions', 'connectors'),
-    ...under('GET /api/', 'users', 'acls', 'quotas', 'schemas', 'schemas/:subject'),
+    ...under('GET /api/', 'users', 'acls', 'quotas', 'clients', 'schemas', 'schemas/:subject'),
     ...under('GET /api/topics/:topic', '', '/records', '/search'),
     ...under('GET /api/topics/:topic/partitions/:partition/', 'history', 'records/:offset'),
     ...under('POST /api/', 'schemas/:subject/preview', 'protos'),

@@ -6,6 +6,7 @@ import { Sidebar } from './parts/sidebar.tsx'
 import { capitalized } from './parts/text.ts'
 import { useRoute } from './route.ts'
 import { useStore } from './store.ts'
+import { ClientsView } from './views/clients-view.tsx'
 import { ConnectorsView } from './views/connectors-view.tsx'
 import { GroupView } from './views/group-view.tsx'
 import { GroupsView } from './views/groups-view.tsx'
@@ -52,6 +53,8 @@ function viewOf(view: string, name: string | undefined, tab: string | undefined)
       return name === undefined ? <TopicsView /> : <TopicView name={name} tab={tab ?? 'records'} key={name} />
     case 'groups':
       return name === undefined ? <GroupsView /> : <GroupView name={name} key={name} />
+    case 'clients':
+      return <ClientsView />
     case 'schemas':
       return name === undefined ? <SchemasView /> : <SchemaView subject={name} key={name} />
     case 'connectors':

@@ -2,6 +2,8 @@
  * The APIs of one node in a simulated cluster. The test provides the metadata image and the quorum's responses.
  * Requests go through frames and the dispatcher, as if they came from a socket.
  */
+import { ClientTable } from '../../../lib/node/server/monitoring/client-table.ts'
+import { TopicUse } from '../../../lib/node/server/monitoring/topic-use.ts'
 import { ApiError, type ErrorName } from '../../../lib/common/errors.ts'
 import type { Millis } from '../../../lib/common/ids.ts'
 import { Later, laterOf } from '../../../lib/io/later.ts'
@@ -276,6 +278,8 @@ export class NodeOfSeveral {
       broker: elsewhere(this.replicas, this.groups, this.transactions),
       fetchSessions: new FetchSessions(100, 1000, { below: () => 7, uuid: () => this.#uuid() }),
       groupActivity: new GroupActivity(systemClock, silentLogger),
+      clients: new ClientTable(systemClock),
+      topicUse: new TopicUse(systemClock, emptyImage),
       throttledClients: new ThrottledClients(systemClock),
       clock: systemClock,
       turns: new Turns(systemClock),

@@ -8,13 +8,15 @@
  * v10: NOT_LEADER_OR_FOLLOWER includes the new leader (KIP-951).
  * v13: topics are identified by id.
  */
+import { isRejectionReason } from '../../../common/client-rejections.ts'
 import { ApiError, errorCode, type ErrorName } from '../../../common/errors.ts'
 import { batchHeaderBytes, codecOf, currentMagic, magic } from '../../../common/record-batch.ts'
 import type { ProducePartition, ProduceResult } from '../../broker/types.ts'
 import { produce } from '../../../protocol/schemas/00-produce.ts'
 import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
-import { LeaderHints, type Responder } from './shared/leader-hints.ts'
+import type { ClientEntry } from '../monitoring/client-table.ts'
+import { LeaderHints } from './shared/leader-hints.ts'
 import { mayUseTransaction } from './shared/transactions.ts'
 import { WritableTopics } from './shared/writable-topics.ts'
 
@@ -120,10 +122,11 @@ function isZstd(records: Buffer): boolean {
 function buildResponse(
   request: Request,
   plan: Plan,
-  responder: Responder,
+  responder: Services,
   context: RequestContext,
   results: readonly ProduceResult[],
 ): Response | 'none' | 'close' {
+  if (context.client !== undefined) recordOutcome(context.client, request, plan, responder, results)
   if (request.acks === 0) {
     const failed =
       results.some(({ error }) => error !== 'NONE') || plan.topics.some(({ slots }) => slots.some(({ at }) => at < 0))
@@ -153,6 +156,31 @@ function buildResponse(
     responses.push({ name, topicId, partitionResponses })
   }
   return { responses, nodeEndpoints: hints?.endpoints(context.listener) ?? none }
+}
+
+/** Records the client's use of each topic, and the first rejection in it. A rejected write counts as a use too. */
+function recordOutcome(
+  client: ClientEntry,
+  { acks }: Request,
+  plan: Plan,
+  { clients, topicUse }: Services,
+  results: readonly ProduceResult[],
+): void {
+  client.acks = acks
+  for (const { name, topicId, slots } of plan.topics) {
+    let [isUsed, isRejected] = [false, false]
+    for (const { error, at } of slots) {
+      const result = results[at]
+      if (result !== undefined && !isUsed) topicUse.record(client, result.topicPartition.topicId, 'written')
+      isUsed ||= result !== undefined
+      const reason = result?.error ?? error
+      // The audit log records the denials, with their operation.
+      if (reason === 'NONE' || isRejected || reason === 'TOPIC_AUTHORIZATION_FAILED' || !isRejectionReason(reason))
+        continue
+      clients.reject(client, { reason, api: produce.name, resourceType: 'topic', resourceName: name || topicId })
+      isRejected = true
+    }
+  }
 }
 
 function rejection(result: ProduceResult, hints: LeaderHints): PartitionResponse {

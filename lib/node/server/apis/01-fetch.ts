@@ -11,6 +11,7 @@
  * v16: NOT_LEADER_OR_FOLLOWER includes the new leader (KIP-951).
  */
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
+import type { TopicId } from '../../../common/ids.ts'
 import type { FetchPartition, FetchResult } from '../../broker/types.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
@@ -39,6 +40,7 @@ interface Plan {
   readonly principal: string
   readonly host: string
   readonly partitions: readonly FetchPartition[]
+  readonly topicIds: ReadonlySet<TopicId>
   /** The error of each partition, in session order. It is 'NONE' for partitions that are passed to the broker. */
   readonly errors: readonly ErrorName[]
 }
@@ -78,6 +80,8 @@ export function fetchApi(services: Services): ApiHandler {
           ? planFetch(scope.partitions, quorum.image, context)
           : planOf(scope.partitions, context)
       if (plan.partitions.length === 0) return merge(scope, plan, [], new LeaderHints(services), context)
+      if (context.client !== undefined)
+        for (const topicId of plan.topicIds) services.topicUse.record(context.client, topicId, 'read')
       const pending = broker.fetch(
         {
           maxWaitMs: Math.max(0, request.maxWaitMs),
@@ -158,6 +162,7 @@ function forgottenPartitions(request: Request): readonly ForgottenPartition[] {
 function planFetch(requested: readonly RequestedPartition[], image: MetadataImage, context: RequestContext): Plan {
   const partitions: FetchPartition[] = []
   const errors: ErrorName[] = []
+  const topicIds = new Set<TopicId>()
   for (const requestedPartition of requested) {
     const topic = findTopic(
       image,
@@ -169,6 +174,7 @@ function planFetch(requested: readonly RequestedPartition[], image: MetadataImag
     const { error } = findPartition(topic, requestedPartition.partition)
     errors.push(error)
     if (topic.found === undefined || error !== 'NONE') continue
+    topicIds.add(topic.found.topicId)
     partitions.push({
       topicPartition: { topicId: topic.found.topicId, partition: requestedPartition.partition },
       currentLeaderEpoch: requestedPartition.currentLeaderEpoch,
@@ -178,7 +184,7 @@ function planFetch(requested: readonly RequestedPartition[], image: MetadataImag
     })
   }
   const { principal, host } = context
-  return { image, principal, host, partitions, errors }
+  return { image, principal, host, partitions, topicIds, errors }
 }
 
 function merge(

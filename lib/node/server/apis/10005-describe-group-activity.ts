@@ -5,14 +5,22 @@ import { errorCode } from '../../../common/errors.ts'
 import { describeGroupActivity } from '../../../protocol/schemas/10005-describe-group-activity.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
 import { authorize, clusterResource } from '../security/authorization.ts'
+import type { Rejection } from '../../../common/client-rejections.ts'
+import type { Millis } from '../../../common/ids.ts'
+import { rejectionsOf } from './shared/client-reports.ts'
 import { authorizeGroup } from './shared/groups.ts'
 
-export function describeGroupActivityApi({ groupActivity, quorum, clock }: Services): ApiHandler {
+/** How long a rejection is reported. */
+const recentMs: Millis = 600_000
+const maxRejections = 200
+
+export function describeGroupActivityApi(services: Services): ApiHandler {
+  const { groupActivity, quorum, clock } = services
   return defineApi({
     schema: describeGroupActivity,
     handle({ groupId, clients }, context) {
       authorizeGroup(context, 'describe', groupId)
-      const { members, ended, fetches, refusals } = groupActivity.describe(
+      const { members, ended, fetches, isOfGroup } = groupActivity.describe(
         groupId,
         clients.map(({ clientId, clientHost }) => ({ clientId, host: clientHost.replace('/', '') })),
         context.signal,
@@ -23,6 +31,20 @@ export function describeGroupActivityApi({ groupActivity, quorum, clock }: Servi
         clientHost: `/${source.host}`,
         agoMs: Math.round(now - atMs),
       })
+      const isAboutGroup = ({
+        resourceType,
+        resourceName,
+      }: Pick<Rejection, 'resourceType' | 'resourceName'>): boolean =>
+        resourceType === 'group' && resourceName === groupId
+      const rejections = services.clients
+        .all()
+        .filter((entry) => isOfGroup(entry) || entry.rejections.some(isAboutGroup))
+        .flatMap((entry) => rejectionsOf(entry, services, context))
+        .filter((rejection) => rejection.agoMs < recentMs && (isOfGroup(rejection) || isAboutGroup(rejection)))
+        .sort((a, b) => a.agoMs - b.agoMs)
+        .slice(0, maxRejections)
+      const isDenial = ({ reason }: Rejection): boolean => reason.endsWith('_AUTHORIZATION_FAILED')
+      const seesUsers = authorize(context, 'describe', clusterResource)
       return {
         errorCode: 0,
         members: members.map((member) => ({
@@ -53,15 +75,14 @@ export function describeGroupActivityApi({ groupActivity, quorum, clock }: Servi
             }))
           }),
         })),
-        refusals: authorize(context, 'describe', clusterResource)
-          ? refusals.map((denial) => ({
-              principal: denial.principal,
-              ...client(denial, denial.atMs),
-              operation: denial.operation,
-              resourceType: denial.resource.type,
-              resourceName: denial.resource.name,
-            }))
-          : [],
+        refusals: (seesUsers ? rejections.filter(isDenial) : []).map((denial) => ({
+          ...denial,
+          ...client(denial, now - denial.agoMs),
+          operation: denial.detail,
+        })),
+        rejections: rejections
+          .filter((rejection) => !isDenial(rejection) && (seesUsers || rejection.reason !== 'failedLogin'))
+          .map((rejection) => (seesUsers ? rejection : { ...rejection, principal: '' })),
       }
     },
     errorResponse: (_request, error, errorMessage) => ({

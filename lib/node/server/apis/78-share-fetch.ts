@@ -45,7 +45,12 @@ export function shareFetchApi(services: Services): ApiHandler {
           forgotten: request.forgottenTopicsData.flatMap(({ topicId, partitions }) =>
             partitions.map((partition) => ({ topicId, partition })),
           ),
-          accessError: (topicPartition) => accessError(services, topicPartition, context),
+          accessError: (topicPartition) => {
+            const error = accessError(services, topicPartition, context)
+            if (error === 'NONE' && context.client !== undefined)
+              services.topicUse.record(context.client, topicPartition.topicId, 'read')
+            return error
+          },
           maxWaitMs: request.maxWaitMs,
           minBytes: request.minBytes,
           maxBytes: Math.min(request.maxBytes, brokerMaxBytes, context.usage?.fetchBytes ?? Infinity),

@@ -97,6 +97,7 @@ import { restoreCredentialApi } from './10044-restore-credential.ts'
 import { describeNodeApi } from './10050-describe-node.ts'
 import { describeTrendsApi } from './10051-describe-trends.ts'
 import { describeEventsApi } from './10052-describe-events.ts'
+import { describeClientsApi } from './10053-describe-clients.ts'
 
 type HandlerName = `${ApiName}Api`
 type CreateHandler = (services: Services) => ApiHandler
@@ -199,6 +200,7 @@ const handlers: Readonly<Record<HandlerName, CreateHandler>> = {
   describeNodeApi,
   describeTrendsApi,
   describeEventsApi,
+  describeClientsApi,
 }
 
 /** A handler for each API in schemas/index.ts. */

@@ -1,6 +1,4 @@
 /** Types for the group activity that group-activity.ts tracks. */
-import type { Resource } from '../../authorizer/acl-index.ts'
-import type { AclOperation } from '../../../common/acls.ts'
 import type { Millis, Offset } from '../../../common/ids.ts'
 
 /** Identifies the client behind a group member. */
@@ -54,18 +52,11 @@ export interface Fetcher extends Client {
   readonly topics: Map<string, Map<number, FetchPosition>>
 }
 
-/** An operation that a client was denied. */
-export interface DeniedOperation extends Client {
-  readonly principal: string
-  readonly operation: AclOperation
-  readonly resource: Resource
-  atMs: Millis
-}
-
 /** The tracked activity of a group. Times are from the monotonic clock. */
 export interface KnownActivity {
   readonly members: readonly SeenMember[]
   readonly ended: readonly EndedMember[]
   readonly fetches: readonly Fetcher[]
-  readonly refusals: readonly DeniedOperation[]
+  /** Whether a client is or was a member, or has the default client id of the group's Java consumers. */
+  isOfGroup(client: Client): boolean
 }

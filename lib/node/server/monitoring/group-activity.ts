@@ -1,10 +1,8 @@
 /**
  * Tracks the activity of group members, so that `samsa explain group` can report why a group is stuck: when each member
- * was last seen, how former members left, and which requests were denied. It only observes requests and responses, and
+ * was last seen, and how former members left. It only observes requests and responses, and
  * its state is in memory only.
  */
-import type { Resource } from '../../authorizer/acl-index.ts'
-import type { AclOperation } from '../../../common/acls.ts'
 import { errorName } from '../../../common/errors.ts'
 import type { Millis } from '../../../common/ids.ts'
 import type { Clock, Logger } from '../../../common/deps.ts'
@@ -19,14 +17,7 @@ import { consumerGroupHeartbeat } from '../../../protocol/schemas/68-consumer-gr
 import { streamsGroupHeartbeat } from '../../../protocol/schemas/88-streams-group-heartbeat.ts'
 import type { ApiHandler, RequestContext } from '../handler.ts'
 import { FetchPositions } from './fetch-positions.ts'
-import type {
-  Client,
-  EndedMember,
-  KnownActivity,
-  MemberEnd,
-  DeniedOperation,
-  SeenMember,
-} from './group-activity-types.ts'
+import type { Client, EndedMember, KnownActivity, MemberEnd, SeenMember } from './group-activity-types.ts'
 import { observe } from './observe.ts'
 
 interface Group {
@@ -37,9 +28,6 @@ interface Group {
 
 const maxGroups = 20_000
 const maxEnded = 16
-const maxDenials = 200
-/** How long a denial is reported. */
-const recentMs: Millis = 600_000
 
 type Watch = (request: unknown, response: unknown, context: RequestContext) => void
 
@@ -49,7 +37,6 @@ export class GroupActivity {
   readonly #logger: Logger
   readonly #groups = new Map<string, Group>()
   readonly #fetches = new FetchPositions()
-  readonly #denials = new Map<string, DeniedOperation>()
   readonly #watches = new Map<number, Watch>([
     watch(joinGroup, (request, { errorCode, memberId }, context) => {
       if (errorCode === 0) this.#recordSeen(request.groupId, memberId, context)
@@ -100,16 +87,6 @@ export class GroupActivity {
     }
   }
 
-  /** Records that a client was denied an operation. */
-  recordDenial(context: RequestContext, operation: AclOperation, resource: Resource): void {
-    const { principal, host, clientId } = context
-    const key = JSON.stringify([principal, host, clientId, operation, resource.type, resource.name])
-    const atMs = this.#clock.monotonic()
-    this.#denials.delete(key)
-    this.#denials.set(key, { principal, host, clientId: clientId ?? '', operation, resource, atMs })
-    evictOldest(this.#denials, maxDenials)
-  }
-
   /**
    * Returns the activity of a group's clients, and of the clients in `others`. The fetches of the connection `caller`
    * are omitted, because a diagnostic tool may have the same client id as a member.
@@ -119,19 +96,11 @@ export class GroupActivity {
     const members = group?.members ?? []
     const ended = group?.ended ?? []
     const clients = new Set([...members, ...ended, ...others].map(keyOf))
-    const after = this.#clock.monotonic() - recentMs
     return {
       members,
       ended,
       fetches: this.#fetches.fetchers(caller).filter((fetcher) => clients.has(keyOf(fetcher))),
-      refusals: [...this.#denials.values()].filter(
-        (denial) =>
-          denial.atMs > after &&
-          (clients.has(keyOf(denial)) ||
-            (denial.resource.type === 'group' && denial.resource.name === groupId) ||
-            // This is the default client id of Java consumers.
-            denial.clientId.startsWith(`consumer-${groupId}-`)),
-      ),
+      isOfGroup: (client) => clients.has(keyOf(client)) || client.clientId.startsWith(`consumer-${groupId}-`),
     }
   }
 

@@ -3,6 +3,8 @@
  * `max.connection.creation.rate` wait for a slot, and connections above `max.connections.per.ip` are closed.
  * Connections that exceed the per-IP quota are closed after the throttle time (KIP-612).
  */
+import { canonicalHost } from '../../authorizer/host.ts'
+import type { ClientTable } from '../monitoring/client-table.ts'
 import type { Socket } from 'node:net'
 import type { Millis } from '../../../common/ids.ts'
 import type { Clock, Logger } from '../../../common/deps.ts'
@@ -38,6 +40,7 @@ export class ConnectionQuotas {
   readonly #sockets: SocketBudget
   readonly #clock: Clock
   readonly #logger: Logger
+  readonly #clients: ClientTable | undefined
   #limits: QuotaLimits | undefined
   /** Waiting sockets in order of arrival, each with the function that serves it. */
   readonly #waiting = new Map<Socket, () => void>()
@@ -50,7 +53,11 @@ export class ConnectionQuotas {
   /** The number of throttled connections that are waiting to be closed. */
   #paused = 0
 
-  constructor(sockets: SocketBudget, { clock, logger }: { readonly clock: Clock; readonly logger: Logger }) {
+  constructor(
+    sockets: SocketBudget,
+    { clock, logger, clients }: { readonly clock: Clock; readonly logger: Logger; readonly clients?: ClientTable },
+  ) {
+    this.#clients = clients
     this.#sockets = sockets
     sockets.kafka = () => this.#paused + this.#waiting.size + this.#served.size
     this.#clock = clock
@@ -88,7 +95,7 @@ export class ConnectionQuotas {
   admit(socket: Socket, serve: () => AdmittedConnection): void {
     const pauseMs = this.#pauseMsOf(plainAddress(socket.remoteAddress ?? '?'))
     if (this.#sockets.isFull && !this.#closeLongestIdle()) {
-      this.#reject(socket, 'rejecting connections: too few file descriptors')
+      this.#reject(socket, 'too few file descriptors')
     } else if (pauseMs > 0) {
       this.#closeAfter(socket, pauseMs)
     } else if (this.#waiting.size === 0 && this.#hasFreeSlot()) {
@@ -118,7 +125,7 @@ export class ConnectionQuotas {
     const ip = plainAddress(socket.remoteAddress ?? '?')
     const sameIp = this.#perIp.get(ip) ?? 0
     if (sameIp >= (this.#limits?.maxPerIpOverrides.get(ip) ?? this.#limits?.maxPerIp ?? 0)) {
-      this.#reject(socket, 'rejecting connections: max.connections.per.ip reached')
+      this.#reject(socket, 'max.connections.per.ip reached')
       return
     }
     this.#second.connections++
@@ -190,8 +197,15 @@ export class ConnectionQuotas {
       })
   }
 
-  #reject(socket: Socket, reason: string): void {
-    this.#logger.warn({ remote: socket.remoteAddress, connections: this.#served.size }, reason)
+  #reject(socket: Socket, detail: string): void {
+    this.#clients?.rejectConnection(
+      { host: canonicalHost(socket.remoteAddress ?? '') },
+      { reason: 'connectionLimit', detail },
+    )
+    this.#logger.warn(
+      { remote: socket.remoteAddress, connections: this.#served.size },
+      `rejecting connections: ${detail}`,
+    )
     socket.on('error', () => undefined)
     socket.destroy()
   }

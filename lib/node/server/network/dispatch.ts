@@ -13,13 +13,15 @@ import type { Turns } from '../../../io/turns.ts'
 import { decodeRequest, encodeResponse, encodeResponseInSteps } from '../../../protocol/frames.ts'
 import { readRequestHeader, type RequestHeader } from '../../../protocol/request-header.ts'
 import { DecodeError } from '../../../protocol/reader.ts'
-import { inRange, type ResponseInput, type ApiSchema } from '../../../protocol/schema.ts'
+import { inRange, type RequestOf, type ResponseInput, type ApiSchema } from '../../../protocol/schema.ts'
 import { fetch } from '../../../protocol/schemas/01-fetch.ts'
 import { produce } from '../../../protocol/schemas/00-produce.ts'
 import { apiVersions } from '../../../protocol/schemas/18-api-versions.ts'
 import { shareFetch } from '../../../protocol/schemas/78-share-fetch.ts'
 import type { ApiResponse, ApiHandler, Eventually, RequestContext } from '../handler.ts'
 import { messageOf } from '../apis/shared/error-messages.ts'
+import type { ClientEntry, ClientTable } from '../monitoring/client-table.ts'
+import { recordRejections } from '../monitoring/rejected-responses.ts'
 import type { RequestUsage, Throttling } from '../throttling/throttling.ts'
 import type { Steps } from '../../../common/steps.ts'
 import { isRelayable, isRequestWithin, type ScopeLimit, scopeFor } from './request-scope.ts'
@@ -29,7 +31,7 @@ import type { RequestSource, StaleRequests } from './stale-requests.ts'
 export type Reply = readonly Buffer[] | 'none' | 'close'
 
 /** The context shared by all requests of a connection. */
-export type ConnectionContext = Omit<RequestContext, 'apiVersion' | 'clientId' | 'authorizer' | 'usage'> &
+export type ConnectionContext = Omit<RequestContext, 'apiVersion' | 'clientId' | 'authorizer' | 'usage' | 'client'> &
   RequestSource & {
     /** Throttles the connection: no request starts for this time. */
     pause(pauseMs: Millis): void
@@ -77,11 +79,13 @@ export interface DispatcherDeps {
   /** Without an authorizer, everything is allowed. */
   readonly authorizer?: Authorizer | undefined
   readonly throttling?: Throttling | undefined
+  readonly clients?: ClientTable | undefined
 }
 
 /** Limits memory usage if clients keep changing their client ids. */
 const maxLoggedRejections = 1000
 const largeRequestBytes = 16 * 1024
+const firstExtensionKey = 10_000
 
 /** Dispatches the requests of a listener to their handlers. */
 export class Dispatcher {
@@ -90,6 +94,7 @@ export class Dispatcher {
   readonly #turns: Turns
   readonly #authorizer: Authorizer | undefined
   readonly #throttling: Throttling | undefined
+  readonly #clients: ClientTable | undefined
   /** Unsupported requests that have already been logged. */
   readonly #loggedRejections = new Set<string>()
   /** Decides how every request is handled. It is set only while client faults are active. */
@@ -101,12 +106,13 @@ export class Dispatcher {
   gate: RequestGate | undefined
   staleRequests?: StaleRequests
 
-  constructor(handlers: readonly ApiHandler[], { logger, turns, authorizer, throttling }: DispatcherDeps) {
+  constructor(handlers: readonly ApiHandler[], { logger, turns, authorizer, throttling, clients }: DispatcherDeps) {
     this.install(handlers)
     this.#logger = logger
     this.#turns = turns
     this.#authorizer = authorizer
     this.#throttling = throttling
+    this.#clients = clients
   }
 
   /** Sets the handlers for the requests that start from now on. */
@@ -141,7 +147,12 @@ export class Dispatcher {
       if (error instanceof DecodeError) return this.#closeConnection(connection, error.message)
       throw error
     }
-    const received = { handler, header, request, frame, connection }
+    let client: ClientEntry | undefined
+    if (handler.schema === apiVersions) {
+      const { clientSoftwareName, clientSoftwareVersion } = request as RequestOf<typeof apiVersions>
+      this.#clients?.introduce(connection.signal, header.clientId, clientSoftwareName, clientSoftwareVersion)
+    } else if (connection.isRelayed !== true) client = this.#clients?.seen(connection, header.clientId)
+    const received = { handler, header, request, frame, connection, client }
     const stale = this.staleRequests
     return stale?.mayBeStale(handler.schema, connection) === true ? this.#admit(stale, received) : this.#route(received)
   }
@@ -161,7 +172,7 @@ export class Dispatcher {
     return reply instanceof Later ? new Promise((resolve, reject) => reply.listen(resolve, reject)) : reply
   }
 
-  #begin({ handler, header, request, frame, connection }: Received): Exchange {
+  #begin({ handler, header, request, frame, connection, client }: Received): Exchange {
     const { apiVersion, clientId, call } = header
     const usage =
       this.#throttling?.isActive === true ? this.#throttling.begin(connection.principal, clientId ?? '') : undefined
@@ -186,8 +197,9 @@ export class Dispatcher {
       isStoredUser: connection.isStoredUser,
       provisional: connection.provisional,
       usage,
+      client,
     }
-    return { handler, header, request, context, connection, frame, startedAt: handler.timing?.now() }
+    return { handler, header, request, context, connection, frame, client, startedAt: handler.timing?.now() }
   }
 
   #route(received: Received): Eventually<Reply> {
@@ -292,7 +304,9 @@ export class Dispatcher {
   }
 
   #encode(exchange: Exchange, response: ApiResponse<unknown>, encoded?: Reply): Reply {
-    const { handler, header } = exchange
+    const { handler, header, client } = exchange
+    if (client !== undefined && this.#clients !== undefined && handler.schema !== produce)
+      recordRejections(this.#clients, client, handler.schema.name, exchange.request, response)
     if (exchange.startedAt !== undefined) handler.timing?.finished(exchange.startedAt)
     exchange.startedAt = undefined
     const { usage } = exchange.context
@@ -352,11 +366,19 @@ export class Dispatcher {
    * client may retry forever.
    */
   #reject(
-    { apiVersion, clientId }: RequestHeader,
-    { remote }: ConnectionContext,
+    { apiKey, apiVersion, clientId }: RequestHeader,
+    connection: ConnectionContext,
     api: string,
     servedVersions: string,
   ): Reply {
+    const { remote } = connection
+    // Samsa's own tools find out in this way which extensions a broker has.
+    if (apiKey < firstExtensionKey)
+      this.#clients?.reject(this.#clients.seen(connection, clientId), {
+        reason: 'unsupportedVersion',
+        api,
+        detail: `version ${apiVersion}; the broker serves ${servedVersions}`,
+      })
     const request = `${api} ${apiVersion} ${clientId ?? ''}`
     if (!this.#loggedRejections.has(request)) {
       if (this.#loggedRejections.size >= maxLoggedRejections) this.#loggedRejections.clear()
@@ -370,6 +392,7 @@ export class Dispatcher {
   }
 
   #closeConnection(connection: ConnectionContext, reason: string): Reply {
+    this.#clients?.rejectConnection(connection, { reason: 'invalidRequest' })
     this.#logger.debug(
       { remote: connection.remote, listener: connection.listener, reason },
       'closing connection: invalid request',
@@ -384,6 +407,7 @@ interface Received {
   readonly request: unknown
   readonly connection: ConnectionContext
   readonly frame: Buffer
+  readonly client: ClientEntry | undefined
 }
 
 interface Exchange extends Received {

@@ -1,4 +1,6 @@
 /** A listener for clients. Closes connections that are idle for `connections.max.idle.ms`. */
+import { canonicalHost } from '../../authorizer/host.ts'
+import type { ClientTable } from '../monitoring/client-table.ts'
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
 import { assert } from '../../../common/assert.ts'
 import type { Millis } from '../../../common/ids.ts'
@@ -46,6 +48,7 @@ export interface ListenerDeps {
   readonly responseMemory: MemoryPool
   readonly quotas: ConnectionQuotas
   readonly unauthenticated: UnauthenticatedConnections
+  readonly clients?: ClientTable | undefined
   readonly turns: Turns
   readonly clock: Clock
   readonly logger: Logger
@@ -73,7 +76,10 @@ export class Listener {
     // Clients that close their sending side still get their responses.
     const tcp = { allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveMs }
     this.#server = createServer(tcp, (socket) => this.#runGuarded(socket, () => this.#accept(socket)))
-    this.#tls = options.tls && new TlsAcceptor({ ...options.tls, requiresSasl: options.requiresSasl === true }, deps)
+    const onRejected = (address: string, detail: string): void =>
+      deps.clients?.rejectConnection({ host: canonicalHost(address) }, { reason: 'tlsHandshake', detail })
+    const tls = options.tls && { ...options.tls, requiresSasl: options.requiresSasl === true }
+    this.#tls = tls && new TlsAcceptor(tls, { ...deps, onRejected })
   }
 
   /** The number of open connections. */
@@ -102,7 +108,16 @@ export class Listener {
       this.#options.requiresSasl !== true || sasl !== undefined,
       'a SASL listener needs SASL options, or it would admit every client',
     )
-    this.#sasl = sasl
+    this.#sasl = sasl && {
+      ...sasl,
+      refused: (connection, mechanism, user, why) => {
+        const detail = [user === undefined ? [] : `user "${user.slice(0, 100)}"`, mechanism.slice(0, 20) || [], why]
+          .flat()
+          .join(', ')
+        this.#deps.clients?.rejectConnection(connection, { reason: 'failedLogin', detail })
+        sasl.refused(connection, mechanism, user, why)
+      },
+    }
     this.#connectionDeps = {
       ...this.#deps,
       dispatcher,

@@ -31,7 +31,7 @@ export function scopeFor(openedAt: Millis, { scope, since }: ScopeLimit): Scope 
 const ofNode = `ApiVersions SaslHandshake SaslAuthenticate DescribeCluster DescribeQuorum DescribeLogDirs ListGroups
   ListTransactions InjectFaults InterceptRequests DumpLog VerifyLog DescribeThrottledClients DescribeQuarantine
   RemoveQuarantine DescribeStalledReplicas DescribeStore DescribeTraffic DescribeHealth DescribeNode DescribeTrends
-  DescribeGroupActivity BackupCut AlterReplicaLogDirs`
+  DescribeGroupActivity DescribeClients BackupCut AlterReplicaLogDirs`
 
 /** The APIs of leaders and coordinators, for which `Partition.servingError` decides. */
 const ofPartitions = `Produce Fetch ListOffsets OffsetForLeaderEpoch DeleteRecords DescribeProducers BackupRead

@@ -10,7 +10,8 @@ import { LogLimit } from '../../../common/log-limit.ts'
 import type { Clock, Logger } from '../../../common/deps.ts'
 import { offsetCommit } from '../../../protocol/schemas/08-offset-commit.ts'
 import { adminChanges, type Change } from './admin-changes.ts'
-import type { GroupActivity } from '../monitoring/group-activity.ts'
+import type { ClientTable } from '../monitoring/client-table.ts'
+import type { RejectionReason } from '../../../common/client-rejections.ts'
 import type { ApiHandler, RequestContext, Services } from '../handler.ts'
 import { observe, logObserverError } from '../monitoring/observe.ts'
 import { forEachStep } from '../../../common/steps.ts'
@@ -35,7 +36,7 @@ interface Denials {
 }
 
 /** The authorization error for each resource type. */
-const errorOf: Readonly<Partial<Record<AclResourceType, ErrorName>>> = {
+const errorOf: Readonly<Partial<Record<AclResourceType, ErrorName & RejectionReason>>> = {
   topic: 'TOPIC_AUTHORIZATION_FAILED',
   group: 'GROUP_AUTHORIZATION_FAILED',
   cluster: 'CLUSTER_AUTHORIZATION_FAILED',
@@ -47,7 +48,7 @@ export class Audit {
   readonly #logger: Logger
   readonly #turns: Services['turns']
   readonly #clock: Clock
-  readonly #groupActivity: GroupActivity
+  readonly #clients: ClientTable
   readonly #ofPrincipal = new LogLimit(maxDenials)
   readonly #similar = new LogLimit(maxSimilar)
   /**
@@ -56,9 +57,9 @@ export class Audit {
    */
   readonly #denials = new WeakMap<Requester, Denials>()
 
-  constructor(logger: Logger, clock: Clock, groupActivity: GroupActivity, turns: Services['turns']) {
+  constructor(logger: Logger, clock: Clock, clients: ClientTable, turns: Services['turns']) {
     this.#turns = turns
-    this.#groupActivity = groupActivity
+    this.#clients = clients
     this.#logger = logger.child({ name: 'audit' })
     this.#clock = clock
   }
@@ -122,7 +123,14 @@ export class Audit {
     for (const { operation, resource } of tracked) {
       const error = errorOf[resource.type]
       if (error === undefined || !errors.includes(error)) continue
-      this.#groupActivity.recordDenial(context, operation, resource)
+      const denial = {
+        reason: error,
+        api: api.schema.name,
+        resourceType: resource.type,
+        resourceName: resource.name,
+        detail: operation,
+      }
+      if (context.client !== undefined) this.#clients.reject(context.client, denial)
       const what = `${operation} ${resource.type} ${resource.name}`.slice(0, maxTextLength)
       const fields = this.#limited(
         { ...requesterFields(api, context), result: 'denied', what, ...(omitted > 0 && { omitted }) },

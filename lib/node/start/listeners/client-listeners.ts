@@ -13,6 +13,7 @@ import type { MetadataImage } from '../../metadata/image.ts'
 import type { Endpoint } from '../../metadata/records.ts'
 import type { NodeQuorum } from '../../quorum/quorum.ts'
 import { ConnectionQuotas, plainAddress, type QuotaLimits } from '../../server/network/connection-quotas.ts'
+import { ClientTable } from '../../server/monitoring/client-table.ts'
 import type { Dispatcher } from '../../server/network/dispatch.ts'
 import { Listener, type ListenerDeps, type ListenerOptions } from '../../server/network/listener.ts'
 import { credentialVersion } from '../../metadata/credential-version.ts'
@@ -29,6 +30,7 @@ import type { NodeBudget } from '../budget.ts'
 export interface ClientListeners {
   /** The endpoints that are advertised to clients, in the order of `listeners`. */
   readonly endpoints: readonly Endpoint[]
+  readonly clients: ClientTable
   /** Serves early and new connections, within the limits that the config and the metadata currently set. */
   serve(dispatcher: Dispatcher, nodeId: NodeId, quorum: NodeQuorum, throttling: Throttling): void
   /** Takes over a connection on which a node acts for an HTTP client. */
@@ -47,14 +49,15 @@ export async function bindListeners(
   { clock, random, logger, turns }: ListenerSecurityDeps & { readonly turns: Turns },
   { pools, sockets }: NodeBudget,
 ): Promise<ClientListeners> {
-  const quotas = new ConnectionQuotas(sockets, { clock, logger })
+  const clients = new ClientTable(clock)
+  const quotas = new ConnectionQuotas(sockets, { clock, logger, clients })
   const unauthenticated = new UnauthenticatedConnections(
     config['samsa.login.max.connections'],
     config['samsa.login.timeout.ms'],
     { clock, logger },
   )
   const memories = { memory: pools.requests, responseMemory: pools.responses }
-  const deps = { ...memories, quotas, unauthenticated, turns, clock, logger }
+  const deps = { ...memories, quotas, unauthenticated, clients, turns, clock, logger }
   const addresses = listenersOf(config)
   const listeners: { readonly listener: Listener; readonly name: string }[] = []
   const endpoints: Endpoint[] = []
@@ -76,6 +79,7 @@ export async function bindListeners(
   }
   return {
     endpoints,
+    clients,
     serve: (dispatcher, nodeId, quorum, throttling) => {
       quotas.throttleBy((ip) => throttling.connectionPauseMs(ip))
       const findCredential = credentialsIn(() => quorum.image.security)

@@ -36,7 +36,7 @@ const destroys = (parent: string, ...names: readonly string[]) => all<Effect>('d
 /** The effects by command name. A command that only writes a new file, such as a backup, counts as reading. */
 export const effects: Readonly<Record<string, Rule<Effect>>> = {
   // The keys of `watch` change only a local cluster, which no profile protects.
-  ...reads('', 'events', 'watch'),
+  ...reads('', 'events', 'watch', 'clients'),
   ...reads('', 'status', 'logs', 'sql', 'explain', 'ps', 'ui', 'top', 'dump', 'lag', 'completion', 'complete'),
   ...changes('', 'up', 'restart', 'exec', 'fixture', 'produce'),
   http: 'serves',

@@ -15,6 +15,7 @@ const keysByCommand: Readonly<Record<string, string>> = {
   ...all('', '', 'connect snapshot', 'backup create'),
   status: 'nodes partitions problems warnings findings quarantine forks unreachableAddresses outdatedNodes',
   ps: 'clusters',
+  clients: 'clients evicted observedMs',
   save: 'saved',
   produce: 'records failed unknown partitions',
   dump: 'records bytes',

@@ -90,7 +90,9 @@ export function dutiesOf({ id, address }: NodeFacts, { quorum, partitions }: Obs
 
 /** Returns the exit code for a cluster that has no problems. */
 export function exitCodeOfWarnings(warnings: Assessment['warnings'], { failOnWarning }: StatusFlags): number {
-  return failOnWarning === true && warnings?.length !== 0 ? exit.failed : exit.ok
+  // Any client could otherwise make the check fail.
+  const isClear = warnings?.every(({ kind }) => kind === 'rejectedClient') === true
+  return failOnWarning === true && !isClear ? exit.failed : exit.ok
 }
 
 /** Returns how far a metadata log that ends at `offset` lags behind the leader's log. */

@@ -16,6 +16,8 @@ import type { Range } from '../../../client/consumer/ranges.ts'
 import { describeRange, emptyingStage } from './deleted-ranges.ts'
 import { runChange } from '../../common/change.ts'
 import { deletionStage } from '../../topic-changes/stages.ts'
+import type { TopicUsers } from '../../../client/admin/clients.ts'
+import { usersIfKnown, usersText } from './users.ts'
 import { selectTopics, type Selection } from './selection.ts'
 
 /** Expands names and patterns to topics, and asks for confirmation if a pattern matches any. Throws Failure. */
@@ -49,7 +51,14 @@ export async function topicDelete(words: readonly string[], flags: RemovalFlags)
     const unfinished = await unfinishedRecords(cluster, names)
     const deletion = runChange([deletionStage(cluster, names, timeoutMs)], modeOf(flags))
     const [failures, full] = await Promise.all([deletion, nodesWithFullDisk(flags)])
-    const code = await report(selection, failures, 'deleted', flags, () => {
+    const users =
+      flags.dryRun === true
+        ? await usersIfKnown(
+            cluster,
+            names.filter((name) => !failures.has(name)),
+          )
+        : undefined
+    const code = await report({ ...selection, users }, failures, 'deleted', flags, () => {
       const note = describeSpaceAfterDeletion(full)
       if (note !== undefined) say(note)
     })
@@ -86,7 +95,7 @@ function removalFailure([name, failure]: readonly [string, Failure]): Failure {
 }
 
 async function report(
-  { names, matched, incomplete }: Selection,
+  { names, matched, incomplete, users }: Selection & { readonly users?: ReadonlyMap<string, TopicUsers> | undefined },
   failures: ReadonlyMap<string, Failure>,
   done: 'deleted' | 'emptied',
   flags: RemovalFlags,
@@ -102,7 +111,13 @@ async function report(
   )
   const unexpected = [...failures].filter(([name]) => !missing.includes(name))
   const ranges = planned?.filter(({ topic }) => !failures.has(topic))
-  const json = { [done]: succeeded, errors: errorsJson(unexpected), ranges, incomplete }
+  const json = {
+    [done]: succeeded,
+    errors: errorsJson(unexpected),
+    ranges,
+    users: users && Object.fromEntries(users),
+    incomplete,
+  }
   if (flags.dryRun === true) {
     const [verb, notChecked] =
       done === 'deleted' ? ['delete', [permission]] : ['empty', ['whether their cleanup.policy allows it', permission]]
@@ -116,6 +131,8 @@ async function report(
       },
       flags,
     )
+    for (const [name, known] of flags.json === true ? [] : (users ?? []))
+      say(`Topic "${name}": ${usersText(known).join('; ')}.`)
   } else if (flags.json === true) printJson(json)
   else {
     if (ranges !== undefined) for (const range of ranges) print(`Deleted ${describeRange(range)}`)

@@ -18,6 +18,8 @@ import { noTopicsText, topicJson } from './format.ts'
 import { isHiddenTopic } from '../../../common/topic-names.ts'
 import { topicsGap } from '../../../client/admin/views.ts'
 import { noteGap } from '../shared/incomplete.ts'
+import type { TopicUsers } from '../../../client/admin/clients.ts'
+import { usersIfKnown, usersText } from './users.ts'
 import { selectTopics } from './selection.ts'
 import { noControllerFailure, quorumHealth } from '../shared/cluster-health.ts'
 
@@ -60,8 +62,16 @@ export async function topicDescribe(words: readonly string[], flags: TopicDescri
     const stale = outage && `${outage.message} Further partitions may have problems.`
     if (stale !== undefined) say(`samsa: warning: ${stale}`)
     const incomplete = stale ?? hidden
-    if (flags.json === true) printJson({ topics: described, incomplete })
-    else if (described.length > 0) print(described.map(describedText).join('\n\n'))
+    const users = isFiltered
+      ? undefined
+      : await usersIfKnown(
+          cluster,
+          described.map(({ name }) => name),
+        )
+    if (flags.json === true)
+      printJson({ topics: described.map((topic) => ({ ...topic, users: users?.get(topic.name) })), incomplete })
+    else if (described.length > 0)
+      print(described.map((topic) => describedText(topic, users?.get(topic.name))).join('\n\n'))
     else if (names.length === 0 && !isFiltered) say(noTopicsText(incomplete))
     else if (selected.length > 0) say('No partition matches.')
     const missing = topics
@@ -197,7 +207,7 @@ function totalText({ partitionList }: Described): readonly string[] {
   return [`${bytes(total)} in ${plural(sizes.length, 'replica')}${unknown === 0 ? '' : `, ${unknown} of them unknown`}`]
 }
 
-function describedText(topic: Described): string {
+function describedText(topic: Described, users: TopicUsers | undefined): string {
   const heading = [
     'PARTITION',
     'LEADER',
@@ -230,5 +240,6 @@ function describedText(topic: Described): string {
     ...(configs.length > 0 ? [`configs: ${configs.join(', ')}`] : []),
     table(heading, rows),
     ...totalText(topic),
+    ...(users === undefined ? [] : usersText(users)),
   ].join('\n')
 }

@@ -2,7 +2,7 @@
 import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
 import { configEntry } from '../shared/config-units.ts'
 import { distinct, integers } from '../shared/parsers.ts'
-import { integer, InvalidValue } from '../../common/values.ts'
+import { durationMs, integer, InvalidValue } from '../../common/values.ts'
 import { kafkaNamesFlag } from '../shared/kafka-tools.ts'
 import { timeHelp } from '../shared/time.ts'
 
@@ -55,9 +55,14 @@ export const declareTopicList = (topic: CliCommand) =>
     .description('list topics')
     .argument('[patterns...]', 'only topics that match a pattern in quotes, such as "test-*"')
     .option('--internal', 'include internal topics')
+    .option(
+      '--unused <time>',
+      'only topics that no client has written to or read for this long, such as 7d',
+      durationMs,
+    )
     .option('-q, --quiet', 'print names only')
     .clientOptions()
-    .examples('samsa topic list --json')
+    .examples('samsa topic list --json', 'samsa topic list --unused 7d')
 
 export type TopicListFlags = FlagsOf<typeof declareTopicList>
 

@@ -4,7 +4,7 @@ import type { TopicListFlags } from './flags.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { untilWritable } from '../../common/writable-topics.ts'
 import { failureOf, kafkaErrorOf, type Failure } from '../../common/failure.ts'
-import { plural } from '../../../common/quantities.ts'
+import { duration, plural } from '../../../common/quantities.ts'
 import { showPreview, modeOf } from '../shared/dry-run.ts'
 import { print, printJson, say, table } from '../shared/output.ts'
 import { reportFailures, withCluster } from '../shared/with-cluster.ts'
@@ -114,15 +114,21 @@ export async function topicList(patterns: readonly string[], flags: TopicListFla
   return withCluster(flags, async (cluster, timeoutMs) => {
     const { visible, gap } = await viewTopics(cluster, flags.internal === true ? 'topics' : 'userTopics', timeoutMs)
     const expressions = (patterns.length === 0 ? ['*'] : patterns).map(regexOf)
-    const shown = visible
+    const matching = visible
       .filter((topic) => flags.internal === true || !isHiddenTopic(topic))
       .filter(({ name }) => expressions.some((expression) => expression.test(name)))
       .sort(byName)
+    const { unused: shown = matching, observedMs } =
+      flags.unused === undefined
+        ? {}
+        : await (await import('./users.ts')).unusedTopics(cluster, matching, flags.unused, timeoutMs)
+    if (observedMs !== undefined) say(`All brokers have observed their clients for the last ${duration(observedMs)}.`)
     // The message for an empty table already mentions the permissions.
     if (gap?.kind === 'hidden' || shown.length + patterns.length > 0 || (flags.json ?? flags.quiet)) noteGap(gap)
-    if (flags.json === true) printJson({ topics: shown.map(topicJson), incomplete: gap?.message })
+    if (flags.json === true) printJson({ topics: shown.map(topicJson), observedMs, incomplete: gap?.message })
     else if (flags.quiet === true) for (const { name } of shown) print(name)
-    else if (shown.length === 0) say(patterns.length > 0 ? 'No topic matches.' : noTopicsText(gap?.message))
+    else if (shown.length === 0)
+      say(patterns.length > 0 || observedMs !== undefined ? 'No topic matches.' : noTopicsText(gap?.message))
     else
       print(
         table(

@@ -53,7 +53,7 @@ export function groupRoutes(kafka: Kafka): Hono {
     const groupId = context.req.param('group')
     const assessment = await assessGroup(kafka.cluster, groupId, timeoutMs)
     lags.diagnoses.remember(groupId, assessment.findings)
-    return context.json(assessment)
+    return context.json({ at: kafka.deps.clock.now(), ...assessment })
   })
   routes.get('/groups/:group', async (context) =>
     context.json(await new GroupProgress(kafka, context.req.param('group')).read()),

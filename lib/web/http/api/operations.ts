@@ -1,4 +1,5 @@
 /** The routes for open transactions and reassignments. The cluster checks all permissions. */
+import { listClients } from '../../../client/admin/clients.ts'
 import { Hono } from 'hono'
 import * as v from 'valibot'
 import { viewReassignments } from '../../../client/admin/reassignment-progress.ts'
@@ -39,5 +40,6 @@ export function operationRoutes(kafka: Kafka): Hono {
     else await abortTransaction(kafka.cluster, open.transactionalId, timeoutMs)
     return context.body(null, 204)
   })
+  routes.get('/clients', async (context) => context.json(await listClients(kafka.cluster, timeoutMs)))
   return routes
 }

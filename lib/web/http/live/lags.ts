@@ -1,4 +1,7 @@
 /** `/api/lags`: the lag of all consumer groups, in records and in time, with a status for each group. */
+import { type KnownPartition, partitionsBelowMinimum } from '../../../client/explain/cluster-observer.ts'
+import { starvedPartitions } from '../../../client/explain/cluster-rules.ts'
+import { partitionKey } from '../../../client/topic-partition.ts'
 import { type GroupLag, groupLags, knownLag, lagOfGroup } from '../../../client/admin/lag.ts'
 import { unreadPositions, UnreadTimes } from '../../../client/admin/unread-times.ts'
 import { nextProgress, type Progress, rateGroup, type Rating } from '../../../client/explain/group-status.ts'
@@ -32,6 +35,8 @@ export interface LagSummary extends Rating {
   readonly lagMs: number | null
   readonly members: number
   readonly topics: readonly string[]
+  /** Set for the group of a stream program or a SQL statement. */
+  readonly isProgram?: true
 }
 
 /** The response of `GET /api/lags`. */
@@ -80,12 +85,13 @@ export class Lags {
     const lags = (await groupLags(cluster, ids, timeoutMs, readableEnds)).flatMap(({ result }) => result ?? [])
     const aged = lags.filter(({ partitions }) => (knownLag(partitions) ?? 0) > 0).sort(runningFirst)
     await this.#times.find(aged.slice(0, agedGroups).flatMap((lag) => unreadPositions(lag.partitions)))
+    const starved = await partitionsBelowMinimum(cluster)
     const at = deps.clock.now()
     const progress = new Map<string, Progress>()
     const groups = lags.map((lag) => {
       const own = nextProgress(this.#progress.get(lag.group.groupId), lag, at)
       progress.set(lag.group.groupId, own)
-      return this.#summaryOf(lag, own, at)
+      return this.#summaryOf(lag, own, at, starved)
     })
     const suspects = groups.filter((group, index) => needsAttention(group) && lags[index]?.group.type !== 'share')
     const urgent = suspects.sort(mostUrgentFirst).slice(0, diagnosedGroups)
@@ -100,16 +106,24 @@ export class Lags {
     return { at, groups, incomplete: gap?.message ?? (groups.length < listed.length ? partial : undefined) }
   }
 
-  #summaryOf(lag: GroupLag, progress: Progress, now: Timestamp): LagSummary {
+  #summaryOf(
+    lag: GroupLag,
+    progress: Progress,
+    now: Timestamp,
+    starved: ReadonlyMap<string, KnownPartition>,
+  ): LagSummary {
     const { group, partitions } = lag
     const lagMs = this.#times.lagMsOf(partitions, now)
-    const estimate = rateGroup(lag, progress, lagMs, now)
+    const own = starved.size === 0 ? [] : partitions.flatMap((partition) => starved.get(partitionKey(partition)) ?? [])
+    const cause = starvedPartitions(group.groupId, own)?.sentences[0]
+    const estimate: Rating = cause === undefined ? rateGroup(lag, progress, lagMs, now) : { status: 'unhealthy', cause }
     const findings = this.diagnoses.findingsOf(group.groupId, estimate.status)
     return {
       group: group.groupId,
       lag: lagOfGroup(lag),
       lagMs,
       members: group.members.length,
+      ...(lag.isProgram && { isProgram: true }),
       topics: [...new Set(partitions.map(({ topic }) => topic))],
       ...(findings === undefined ? estimate : rateGroup(lag, progress, lagMs, now, findings)),
     }

@@ -6,6 +6,7 @@ const paths = {
   live: 'M3 12h4l3-7 4 14 3-7h4',
   topics: 'M4 6h16M4 12h16M4 18h16M9 4v4M15 10v4M11 16v4',
   groups: 'M9 11a3.5 3.5 0 1 0 0-7 3.5 3.5 0 0 0 0 7zM3 20a6 6 0 0 1 12 0M16 4.5a3.5 3.5 0 0 1 0 6M18 15a6 6 0 0 1 3 5',
+  clients: 'M4 5h16v11H4zM9 20h6M12 16v4',
   schemas: 'M9 4H8a2 2 0 0 0-2 2v4l-2 2 2 2v4a2 2 0 0 0 2 2h1M15 4h1a2 2 0 0 1 2 2v4l2 2-2 2v4a2 2 0 0 1-2 2h-1',
   connectors: 'M9 3v5M15 3v5M6 8h12v3a6 6 0 0 1-12 0zM12 17v4',
   transactions: 'M4 8h15l-4-4M20 16H5l4 4',

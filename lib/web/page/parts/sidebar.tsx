@@ -10,7 +10,7 @@ const staleMs = 2500
 
 const sections: readonly (readonly [heading: string, views: readonly IconName[]])[] = [
   ['', ['overview', 'live']],
-  ['Data', ['topics', 'groups', 'schemas', 'connectors', 'transactions']],
+  ['Data', ['topics', 'groups', 'clients', 'schemas', 'connectors', 'transactions']],
   ['Cluster', ['nodes', 'reassignments', 'security', 'quotas']],
 ]
 

@@ -1,4 +1,5 @@
 /** The view of one consumer group: its lag in records and in time, and a form for resetting its offsets. */
+import { clockTime } from '../../../common/quantities.ts'
 import type { Finding } from '../../../client/explain/finding.ts'
 import type { Rating } from '../../../client/explain/group-status.ts'
 import { LagChart } from '../charts/charts.tsx'
@@ -62,10 +63,10 @@ export function GroupView({ name }: { readonly name: string }) {
       {group !== undefined && (
         <>
           <Stats group={group} />
+          <p class="quiet">{progress(group)}</p>
           <div class="halves">
             <Card title="Diagnosis">
               <div class="diagnosis">
-                <p>{progress(group)}</p>
                 <Diagnosis group={group} at={picture.at} />
               </div>
             </Card>
@@ -176,13 +177,16 @@ const tones = { unhealthy: 'bad', uncertain: 'warn', healthy: 'good' } as const
 function Diagnosis({ group: { group, type, members, lagMs }, at }: { readonly group: Group; readonly at: number }) {
   const path = `/api/groups/${encodeURIComponent(group)}/explanation`
   const version = `${Math.floor(at / (type === 'share' ? shareExplainedAgainMs : explainedAgainMs))} ${members.length} ${(lagMs ?? 0) > waitingMs}`
-  const { data, problem } = useData<Rating & { readonly findings: readonly Finding[] }>(path, version)
+  const { data, problem } = useData<Rating & { readonly at?: number; readonly findings: readonly Finding[] }>(
+    path,
+    version,
+  )
   if (problem !== undefined) return <p class="problem">{problem}</p>
   if (data === undefined) return <p class="quiet">Watching the group to diagnose it, which can take up to a minute …</p>
   return (
     <>
       <p>
-        Status: <StatusBadge group={data} />
+        Status{data.at !== undefined && ` at ${clockTime(data.at).slice(0, 8)}`}: <StatusBadge group={data} />
       </p>
       {data.findings.map(({ health, sentences: [first, ...others], observations, possibleCauses, remedies }) => (
         <div class="finding" data-tone={tones[health]} key={first}>

@@ -65,6 +65,10 @@ function rowsOf(groups: readonly ListedGroup[], rated: readonly RatedGroup[]): r
   return groups.toSorted((a, b) => rankOf(a) - rankOf(b)).map((group) => ({ ...group, rated: rated[rankOf(group)] }))
 }
 
+function typeOf({ type, rated }: Row): string {
+  return rated?.isProgram === true ? 'stream or SQL' : type
+}
+
 const columns: readonly Column<Row>[] = [
   {
     title: 'Group',
@@ -113,5 +117,5 @@ const columns: readonly Column<Row>[] = [
     ),
   },
   { title: 'State', isMinor: true, sortBy: ({ state }) => state, cell: ({ state }) => state },
-  { title: 'Type', isMinor: true, sortBy: ({ type }) => type, cell: ({ type }) => type },
+  { title: 'Type', isMinor: true, sortBy: typeOf, cell: typeOf },
 ]

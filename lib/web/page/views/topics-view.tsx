@@ -11,6 +11,8 @@ import { TopicState } from '../parts/topic-state.tsx'
 import { Waiting } from '../parts/waiting.tsx'
 import { linkTo, useQueryParam, useRoute } from '../route.ts'
 import { useStore, useWatch } from '../store.ts'
+import { Badge } from '../parts/badge.tsx'
+import { useRatedGroups } from './group-status.tsx'
 import { NewTopic } from './new-topic.tsx'
 import { profileFlag } from '../console.ts'
 
@@ -35,7 +37,8 @@ export function TopicsView() {
     Math.floor(picture.at / usageMs),
   )
   const usage = useMemo(() => new Map(data?.topics.map((topic) => [topic.name, topic])), [data])
-  const all = useMemo(() => byName(picture.topics), [picture.topics])
+  const all = useMemo(() => byName(picture.topics).toSorted((a, b) => urgencyOf(a) - urgencyOf(b)), [picture.topics])
+  const programs = useRatedGroups().data?.flatMap(({ group, isProgram }) => (isProgram === true ? group : [])) ?? []
   const open = all.filter((topic) => showsInternal || !topic.internal)
   const { field, matchesSearch } = useSearch('topics', (name) =>
     picture.topics?.has(name) === true ? linkTo('topics', name) : undefined,
@@ -76,7 +79,7 @@ export function TopicsView() {
         </Empty>
       ) : (
         <>
-          <Table label="Topics" rows={topics} keyOf={({ name }) => name} columns={columnsOf(usage)} />
+          <Table label="Topics" rows={topics} keyOf={({ name }) => name} columns={columnsOf(usage, programs)} />
           <p class="footnote">
             Records: {upperBound} Size: {oneCopy}
           </p>
@@ -86,7 +89,22 @@ export function TopicsView() {
   )
 }
 
-function columnsOf(usage: ReadonlyMap<string, TopicStats>): readonly Column<TopicSummary>[] {
+/** Returns a lower number for a topic with a worse problem. */
+function urgencyOf({ offline, underReplicated }: TopicSummary): number {
+  return -offline * 1e6 - underReplicated
+}
+
+/** Labels the internal topics of stream programs and SQL statements, which are named after their group. */
+function ProgramLabel({ name, programs }: { readonly name: string; readonly programs: readonly string[] }) {
+  const kind = /-(changelog|repartition)$/.exec(name)?.[1]
+  const [program] = programs.filter((group) => name.startsWith(`${group}-`)).sort((a, b) => b.length - a.length)
+  return kind === undefined || program === undefined ? null : <Badge>{`${kind} of ${program}`}</Badge>
+}
+
+function columnsOf(
+  usage: ReadonlyMap<string, TopicStats>,
+  programs: readonly string[],
+): readonly Column<TopicSummary>[] {
   const usageOf = ({ name }: TopicSummary): TopicStats | undefined => usage.get(name)
   const number = (
     title: string,
@@ -105,9 +123,12 @@ function columnsOf(usage: ReadonlyMap<string, TopicStats>): readonly Column<Topi
       isWide: true,
       sortBy: ({ name }) => name,
       cell: ({ name }) => (
-        <a href={linkTo('topics', name)} title={name}>
-          {name}
-        </a>
+        <>
+          <a href={linkTo('topics', name)} title={name}>
+            {name}
+          </a>{' '}
+          <ProgramLabel name={name} programs={programs} />
+        </>
       ),
     },
     {
@@ -133,7 +154,7 @@ function columnsOf(usage: ReadonlyMap<string, TopicStats>): readonly Column<Topi
     number('Replicas', ({ replicas }) => replicas),
     {
       title: 'State',
-      sortBy: ({ offline, underReplicated }) => -offline * 1e6 - underReplicated,
+      sortBy: urgencyOf,
       cell: (topic) => <TopicState topic={topic} />,
     },
   ]

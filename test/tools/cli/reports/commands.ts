@@ -150,6 +150,7 @@ export const reads: Readonly<Record<string, Row>> = {
     compare: (report) => [namesOf(report.configs, 'value'), ['-1']],
   },
   explain: { words: '@', compare: (report, { condition }) => [report.isCurrent && condition === 'leaderless', false] },
+  clients: { compare: (report, { down }) => ['incomplete' in report, down.length > 0] },
   events: { words: '--topic @ --kind topic', compare: (report) => [report.change, 'created'] },
   dump: { words: '@ --to @.dump', invalid: 'missing', mayFail: 'offline', compare: (report) => [report.records, 2] },
   lag,

@@ -14,7 +14,7 @@ const list = (text: string): string[] => text.trim().split(/,\s*/)
 /** The commands that select a cluster, by effect. A command with further words is tried with and without them. */
 const expected = {
   reads: list(`
-    status, consume, sql, events, watch, explain, dump, lag, redrive, acl list, backup create, cluster describe,
+    status, clients, consume, sql, events, watch, explain, dump, lag, redrive, acl list, backup create, cluster describe,
     cluster safe-to-stop, config describe, debug bundle, group list, group describe, group members, group lag,
     group reset, log dump, log verify, quorum describe, quota list, reassign plan, reassign status, schema list,
     schema show, schema check, storage dump, storage verify, storage quarantine list,

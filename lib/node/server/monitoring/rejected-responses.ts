@@ -1,0 +1,57 @@
+/** Finds the rejections in a response. Produce reports its own, because it may have no response, and ACL denials have the audit log's details. */
+import { isRejectionReason } from '../../../common/client-rejections.ts'
+import { errorName } from '../../../common/errors.ts'
+import type { ClientEntry, ClientTable } from './client-table.ts'
+
+interface WithError {
+  readonly errorCode?: number
+}
+
+/** The parts that the responses for groups, transactions and fetches have in common. */
+interface Response extends WithError {
+  readonly topics?: readonly TopicPart[]
+  readonly responses?: readonly TopicPart[]
+}
+
+interface TopicPart {
+  readonly topic?: string
+  readonly topicId?: string
+  readonly partitions: readonly WithError[]
+}
+
+const withPartitions: ReadonlySet<string> = new Set(['Fetch', 'ShareFetch', 'OffsetCommit', 'TxnOffsetCommit'])
+const watched: ReadonlySet<string> = new Set([
+  ...withPartitions,
+  ...'JoinGroup SyncGroup Heartbeat ConsumerGroupHeartbeat ShareGroupHeartbeat StreamsGroupHeartbeat InitProducerId'.split(
+    ' ',
+  ),
+])
+
+/** Records the first error of the response, and of each of its topics, if it is a rejection. */
+export function recordRejections(
+  table: ClientTable,
+  client: ClientEntry,
+  api: string,
+  request: unknown,
+  given: unknown,
+): void {
+  if (!watched.has(api) || typeof given !== 'object' || given === null) return
+  const response = given as Response
+  const record = (code: number, topic?: TopicPart): void => {
+    const reason = errorName(code)
+    if (!isRejectionReason(reason) || reason.endsWith('_AUTHORIZATION_FAILED')) return
+    const { groupId } = request as { readonly groupId?: string | null }
+    const resource = api.endsWith('Fetch')
+      ? { resourceType: 'topic', resourceName: topic?.topic || topic?.topicId || '' }
+      : { resourceType: 'group', resourceName: groupId ?? '' }
+    table.reject(client, { reason, api, ...resource })
+  }
+  if (response.errorCode) return record(response.errorCode)
+  if (!withPartitions.has(api)) return
+  for (const topic of response.responses ?? response.topics ?? [])
+    for (const { errorCode } of topic.partitions)
+      if (errorCode) {
+        record(errorCode, topic)
+        break
+      }
+}

@@ -1,0 +1,89 @@
+/** The last writers and readers of topics, and the selection of the topics that have none. */
+import { userOf } from '../../../client/admin/client-text.ts'
+import { describeTopicUsers, type SeenClient, type TopicUsers } from '../../../client/admin/clients.ts'
+import { listOffsets } from '../../../client/admin/offsets.ts'
+import { allowedClusterOperations } from '../../../client/admin/acls.ts'
+import type { Cluster, TopicInfo } from '../../../client/cluster.ts'
+import { KafkaError } from '../../../client/errors.ts'
+import { operationCodes } from '../../../common/acls.ts'
+import { duration } from '../../../common/quantities.ts'
+import { exit, Failure } from '../../common/failure.ts'
+
+const maxNamed = 3
+
+/** Returns the users of the topics, or undefined if this cluster or this user cannot tell. */
+export async function usersIfKnown(
+  cluster: Cluster,
+  names: readonly string[],
+): Promise<ReadonlyMap<string, TopicUsers> | undefined> {
+  try {
+    if (names.length === 0 || !(await cluster.anyBroker()).isSamsa) return undefined
+    // The permission is requested first, because a broker logs every denial.
+    if (((await allowedClusterOperations(cluster, 0)) & (1 << operationCodes.describe)) === 0) return undefined
+    return (await describeTopicUsers(cluster, names, 0)).byTopic
+  } catch (error) {
+    if (error instanceof KafkaError) return undefined
+    throw error
+  }
+}
+
+/** Returns a line for the writers and one for the readers. */
+export function usersText({ writers, readers, observedMs, incomplete }: TopicUsers): readonly string[] {
+  const none =
+    incomplete === undefined
+      ? `none in the last ${duration(observedMs)}`
+      : 'unknown, because not all brokers have reported'
+  const list = (users: readonly SeenClient[]): string =>
+    users
+      .slice(0, maxNamed)
+      .map(({ clientId, host, principal, agoMs }) => {
+        const user = principal === 'User:ANONYMOUS' ? '' : `${userOf(principal)} at `
+        return `${clientId || 'a client'} (${user}${host}) ${duration(agoMs)} ago`
+      })
+      .join(', ') || none
+  return [`last writers: ${list(writers)}`, `last readers: ${list(readers)}`]
+}
+
+/** Selects the topics that nobody has used for `periodMs`. Throws Failure unless all brokers have observed that period. */
+export async function unusedTopics(
+  cluster: Cluster,
+  topics: readonly TopicInfo[],
+  periodMs: number,
+  timeoutMs: number,
+): Promise<{ readonly unused: readonly TopicInfo[]; readonly observedMs: number }> {
+  const { byTopic, observedMs, incomplete } = await describeTopicUsers(
+    cluster,
+    topics.map(({ name }) => name),
+    timeoutMs,
+  )
+  if (incomplete !== undefined)
+    throw new Failure(exit.unreachable, `cannot tell which topics are unused. ${incomplete}`, {
+      advice: '"samsa status" shows which nodes are down.',
+    })
+  if (observedMs < periodMs)
+    throw new Failure(
+      exit.conflict,
+      `cannot tell which topics were unused for ${duration(periodMs)}: the brokers have observed only the last ${duration(observedMs)}.`,
+      {
+        advice:
+          'The restart or removal of a broker starts the observation again. Use a shorter time, or ask again later.',
+      },
+    )
+  const idle = topics.filter(({ name }) => {
+    const users = byTopic.get(name)
+    return (
+      users !== undefined &&
+      users.observedMs >= periodMs &&
+      [...users.writers, ...users.readers].every(({ agoMs }) => agoMs >= periodMs)
+    )
+  })
+  // Brokers also write records themselves, such as dead letters.
+  const timestamp = Math.floor(cluster.deps.clock.now() - periodMs)
+  const queries = idle.flatMap(({ name: topic, partitions }) =>
+    partitions.map(({ partition }) => ({ topic, partition, timestamp })),
+  )
+  const written = new Set(
+    (await listOffsets(cluster, queries, timeoutMs)).flatMap(({ topic, offset }) => (offset < 0 ? [] : topic)),
+  )
+  return { unused: idle.filter(({ name }) => !written.has(name)), observedMs }
+}
