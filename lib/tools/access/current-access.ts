@@ -51,15 +51,20 @@ export async function comparePasswords(
   return matches
 }
 
-/** Tries each mechanism, because a change that was interrupted leaves them with different passwords. */
+/**
+ * Tries each mechanism, because a change that was interrupted leaves them with different passwords. If the listener
+ * offers only a mechanism that the user lacks, that login fails, so the password is stored for it.
+ */
 async function tryPassword(cluster: Cluster, user: User, password: string): Promise<PasswordMatch> {
   const { deps, options } = cluster
   if (deps.login === undefined) return 'unknown'
   const address = parseAddress((await cluster.anyBroker()).address)
   assert(address !== undefined, 'a connection has a valid address')
   let match: PasswordMatch = 'unknown'
-  for (const mechanism of ['SCRAM-SHA-512', 'SCRAM-SHA-256'] as const) {
-    if (!user.mechanisms.includes(mechanism)) continue
+  const isStored = (mechanism: string): boolean => user.mechanisms.includes(mechanism)
+  const mechanisms = ['SCRAM-SHA-512', 'SCRAM-SHA-256'] as const
+  for (const mechanism of mechanisms.toSorted((a, b) => Number(isStored(b)) - Number(isStored(a)))) {
+    if (match === 'same' && !isStored(mechanism)) break
     const login = loginOf({ mechanism, username: user.name, password }, deps.random)
     try {
       ;(await Connection.open(address, { ...deps, login }, options)).close()

@@ -20,8 +20,8 @@ export class AbandonedRunError extends Error {
 /** Settles like `work`, or rejects with the reason of the signal. The caller must then end that work. */
 export function raceAbort<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {
-    if (signal.aborted) reject(signal.reason)
-    signal.addEventListener('abort', () => reject(signal.reason))
+    if (signal.aborted) reject(signal.reason as Error)
+    signal.addEventListener('abort', () => reject(signal.reason as Error))
     work.then(resolve, reject)
   })
 }

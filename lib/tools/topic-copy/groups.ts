@@ -57,9 +57,13 @@ export async function groupsOfSource(
   const groups = listed.filter(({ offsets, error }) => error !== undefined || offsets.some(isRead))
   const missing = names?.find((name) => !groups.some(({ groupId }) => groupId === name))
   if (missing !== undefined)
-    throw new Failure(exit.notFound, `group "${missing}" has no offsets in topic "${source}".`, {
-      missing: { kind: 'group', name: missing },
-    })
+    throw new Failure(
+      exit.notFound,
+      `group "${missing}" has no offsets in topic "${source}", or you may not describe it.`,
+      {
+        missing: { kind: 'group', name: missing },
+      },
+    )
   return groups
 }
 

@@ -63,10 +63,14 @@ export class Transfer {
       ranges = newer
     }
     await this.#copyRanges(ranges)
-    if (this.#strays > 0)
-      this.#job.onWarning(
-        `${this.#sourcePartitioner} does not explain the source partition of ${plural(this.#strays, 'record')}. Where a key is in several partitions of "${this.#job.source}", its records are ordered by their timestamps.`,
-      )
+    if (this.#strays === 0) return
+    const order =
+      this.#plan.whole.length > mergedPartitions
+        ? `may have lost their order, because only ${mergedPartitions} partitions at a time are ordered by timestamp`
+        : 'are ordered by their timestamps'
+    this.#job.onWarning(
+      `${this.#sourcePartitioner} does not explain the source partition of ${plural(this.#strays, 'record')}. Where a key is in several partitions of "${this.#job.source}", its records ${order}.`,
+    )
   }
 
   async #copyRanges(ranges: readonly Range[]): Promise<void> {

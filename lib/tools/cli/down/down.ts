@@ -15,6 +15,7 @@ import {
   olderLogPath,
   securityPath,
 } from '../../local-cluster/cluster-files.ts'
+import { openGate } from '../../local-cluster/declaration-gate.ts'
 import { type ClusterState, type NodeState, readState, removeState } from '../../local-cluster/cluster-state.ts'
 import { markStopped } from '../../local-cluster/mark-stopped.ts'
 import { withDirectoryLock } from '../../local-cluster/directory-lock.ts'
@@ -116,6 +117,7 @@ async function reportNoCluster(flags: DownFlags): Promise<void> {
 
 /** Deletes only the files that "samsa up" created. */
 async function wipe(state: ClusterState): Promise<void> {
+  openGate(state.dir)
   await rememberLocalCluster(state.dir)
   await Promise.all(
     state.nodes.map(async ({ id, dataDir }) => {

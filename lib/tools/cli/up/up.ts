@@ -99,7 +99,9 @@ async function finishStart(
       await updateState(dir, (now) => withNodes(now, ids, () => ({ wasReady: true })))
     await losses?.warnAboutLoss(state, started)
   }
-  const exitCode = (await applyTopics?.(flags.dir, flags.timeout).finally(() => openGate(dir))) ?? exit.ok
+  const exitCode = (await applyTopics?.(flags.dir, flags.timeout)) ?? exit.ok
+  // After a failure, a waiting producer would create the rejected topic with the wrong partition count.
+  if (applyTopics !== undefined && exitCode === exit.ok) openGate(dir)
   if (flags.json === true) printJson({ ...toClusterEntry(state), advertised: advertisedAddresses(state) })
   else
     await showCluster(

@@ -419,5 +419,5 @@ export const clusterChanges: Readonly<Record<string, Row>> = {
 export const notAdministrative = [
   ...['produce', 'consume', 'sql', 'redrive', 'restore', 'backup create', 'debug bundle', 'http', 'profile create'],
   ...['mirror run', 'mirror status', 'mirror cutover', 'mirror reset', 'connect run', 'watch'],
-  ...['stream run', 'stream status', 'stream state', 'stream skip', 'stream reset'],
+  ...['stream run', 'stream status', 'stream state', 'stream skip', 'stream reset', 'chaos run'],
 ]

@@ -65,3 +65,14 @@ t.test('behind a gate that a killed command has left, commands work, and the dea
   t.equal(existsSync(join(dir, 'awaiting-topics')), true)
   openGate(dir)
 })
+
+t.test('a rejected file leaves the gate closed, and a new cluster does not inherit it', async (t) => {
+  await output('down --wipe')
+  await writeFile(join(cwd, 'broken.avsc'), '{"type":"record","name":"A","fields":[{"name":"a","type":"nothing"}]}')
+  await writeFile(join(cwd, 'topics.yaml'), 'topics: { stock: { partitions: 6, schema: broken.avsc } }')
+  t.equal((await run('up --port 0 --topics topics.yaml --timeout 1h')).code, 1)
+  t.equal(await lookUp('stock'), 'LEADER_NOT_AVAILABLE')
+  await output('down --wipe')
+  await output('up --port 0 --timeout 2m')
+  t.equal(await lookUp('stock'), 'UNKNOWN_TOPIC_OR_PARTITION')
+})
