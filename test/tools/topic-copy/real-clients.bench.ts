@@ -50,7 +50,7 @@ for (const [partitioner, producer] of Object.entries(producers))
     await copies.admin.createPartitions(source, 5)
     await produce(source, 'grown')
     const { code, stderr, report } = await copies.copy(`${source} ${target} -p ${partitions}`)
-    assert.deepEqual({ code, partitioner: report.partitioner, stderr }, { code: 0, partitioner, stderr: '' })
+    assert.deepEqual([code, report.partitioner, report.warnings], [0, partitioner, []], stderr)
     await produce(target, 'new')
     const histories = (await copies.logs(target)).flatMap((log) => {
       const byKey = new Map()
