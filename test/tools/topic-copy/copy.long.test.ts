@@ -71,7 +71,7 @@ t.test('needs --partitioner if the keys do not show it, and then creates nothing
   assertMatch(t, await copy('custom custom-2 -p 2'), { code: 0, report: { partitioner: 'crc32', records: 0 } })
 })
 
-t.test('keeps the order of each key across many partitions, fetches and transactions', async (t) => {
+t.test('keeps the order of each key across many partitions, fetches and kills', signals, async (t) => {
   await admin.createTopic('wide', { partitions: 130 })
   const records = range(4000).map((index) => {
     // Half of the records have one key, so that its partition needs many fetches.
@@ -79,7 +79,11 @@ t.test('keeps the order of each key across many partitions, fetches and transact
     return { key, value: Buffer.from(String(index).padEnd(3000)), timestamp: 1 + ((index * 7919) % 1000) }
   })
   await send('wide', records)
-  assertMatch(t, await (await start('wide wide-7 -p 7', { tickMs: 50 })).ended, { code: 0 })
+  for (const count of [5, 4, 4]) {
+    const { ended } = await start('wide wide-7 -p 7', { signal: 'SIGKILL', api: apis.endTxn, count, tickMs: 100 })
+    t.equal((await ended).code, null)
+  }
+  assertMatch(t, await copy('wide wide-7 -p 7'), { code: 0, report: { records: between(1, 3999) } })
   const byKey = (list) =>
     list.map(({ key, value }) => [String(key), Number(String(value))]).sort(([a], [b]) => a.localeCompare(b))
   t.strictSame(byKey((await logs('wide-7')).flat()), byKey(records))

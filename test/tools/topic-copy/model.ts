@@ -160,13 +160,14 @@ async function disturbedRuns(copies: Copies, source: Source, random: Seeded, lin
       { count: 1 + random.below(120) },
       // Produce, EndTxn and IncrementalAlterConfigs.
       { api: 0, count: 1 + random.below(12) },
-      { api: 26, count: 1 + random.below(6) },
+      { api: 26, count: 1 + random.below(4) },
+      { api: 26, count: 4 + random.below(4) },
       { api: 44, count: 1 + random.below(2) },
     ])
     const signals = [{ signal: random.pick(['SIGKILL', 'SIGKILL', 'SIGKILL', 'SIGINT']), ...kill }]
     if (random.below(5) === 0) signals.push({})
     const started = await Promise.all(
-      signals.map((at) => copies.start(line, { ...at, tickMs: random.pick([0, 20, 50]) })),
+      signals.map((at) => copies.start(line, { ...at, tickMs: random.pick([0, 300, 300]) })),
     )
     for (const { code, stderr } of await Promise.all(started.map(({ ended }) => ended))) {
       assert.ok([null, 0, 6, 130].includes(code), stderr)
@@ -188,7 +189,10 @@ export async function checkRandomCopy(copies: Copies, seed: number): Promise<str
   const source = new Source(copies, random)
   const [target, partitions] = [`target-${seed}`, 1 + random.below(8)]
   const compaction = { 'cleanup.policy': 'compact', 'segment.ms': '1', 'min.cleanable.dirty.ratio': '0.01' }
-  const configs = { 'max.message.bytes': random.pick(['2000', '1000000']), ...(source.isCompacted ? compaction : {}) }
+  const configs = {
+    'max.message.bytes': random.pick(['2000', '2000', '1000000']),
+    ...(source.isCompacted ? compaction : {}),
+  }
   await copies.admin.createTopic(source.name, { partitions: source.partitions, configs })
   await source.visible()
   const writeSome = async () => {
@@ -207,10 +211,10 @@ export async function checkRandomCopy(copies: Copies, seed: number): Promise<str
   events.push(...(await disturbedRuns(copies, source, random, line)))
   await source.settled()
   const groups = []
-  for (const group of range(random.below(3)).map((index) => `group-${seed}-${index}`)) {
+  for (const group of range(1 + random.below(2)).map((index) => `group-${seed}-${index}`)) {
     const read = range(1 + random.below(source.partitions)).map((partition) => {
       const end = (source.history.findLast((record) => record.partition === partition)?.offset ?? -1) + 1
-      return random.pick([end, end, random.below(end + 1)])
+      return random.pick([end, random.below(end + 1)])
     })
     await copies.admin.alterGroupOffsets(
       group,
@@ -228,6 +232,7 @@ export async function checkRandomCopy(copies: Copies, seed: number): Promise<str
   for (const [index, group] of groups.entries())
     await checkGroup(copies, source, logs, { ...group, outcome: report.groups[index] })
   if (report.verifiedRecords < source.history.length) events.push('compaction')
+  if (report.records > 0 && report.records < report.verifiedRecords) events.push('continuation')
   if (report.abortedRecords > 0) events.push('aborted records')
   if (report.groups.some(({ repeated }) => repeated > 0)) events.push('repetition')
   await Promise.all([source.name, target].map((name) => copies.admin.deleteTopic(name)))

@@ -1,6 +1,6 @@
 /**
  * Compares random copies with a model, under compaction, transactions, live producers, groups and kills.
- * `ROUNDS_FACTOR=20` runs 200 copies.
+ * `ROUNDS_FACTOR=10` runs 200 copies.
  */
 import t from 'tap'
 import { withoutSignals } from '../../support/children.ts'
@@ -12,7 +12,7 @@ import { checkRandomCopy } from './model.ts'
 t.test('the target of a random copy equals the model', { skip: withoutSignals }, async (t) => {
   const copies = await startCopies(t, { 'log.cleaner.backoff.ms': 20 })
   const counts = {}
-  for (const seed of range(chooseSeed(), chooseSeed() + rounds(10)))
+  for (const seed of range(chooseSeed(), chooseSeed() + rounds(20)))
     await t.resolves(async () => {
       for (const event of new Set(await checkRandomCopy(copies, seed))) counts[event] = (counts[event] ?? 0) + 1
     }, repeatRoundCommand(seed))
