@@ -18,6 +18,7 @@ const exceptions: Readonly<Record<string, readonly string[]>> = {
     'lib/tools/cli/exec/fixture.ts',
     'lib/tools/local-chaos/run-lock.ts',
     'lib/tools/local-chaos/local-nodes.ts',
+    'lib/tools/local-cluster/declaration-gate.ts',
     'lib/tools/local-cluster/port-reservations.ts',
   ],
   'copies that the caller flushes after it has resumed the nodes': [

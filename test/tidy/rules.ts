@@ -9,13 +9,10 @@ import {
   mayImport,
   mayImportTypes,
   publicEntryPoint,
-  pureExceptions,
-  pureFolders,
-  realWorldFiles,
-  realWorldFolders,
   registries,
   widestComment,
 } from './layers.ts'
+import { pureExceptions, pureFolders, realWorldFiles, realWorldFolders } from './side-effects.ts'
 import { storageLayers } from './storage-layers.ts'
 import { outsideModules, packageHomes } from './package-homes.ts'
 import { type Import, lineOf, type SourceFile, walk } from './source-tree.ts'

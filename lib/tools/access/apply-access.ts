@@ -1,5 +1,4 @@
 /** Brings the ACLs, quotas and users of a cluster to their declared state. */
-import { randomBytes } from 'node:crypto'
 import { allowedClusterOperations, createAcls, deleteAcls } from '../../client/admin/acls.ts'
 import { setQuotas } from '../../client/admin/quotas.ts'
 import { deleteUser, listUsers, setPassword } from '../../client/admin/users.ts'
@@ -141,7 +140,11 @@ async function changeUser(
 ): Promise<void> {
   const password = declared.users.find((user) => user.name === name)?.password
   if (password !== undefined) {
-    await setPassword(cluster, { name, password, salt: randomBytes(16) }, timeoutMs)
+    await setPassword(
+      cluster,
+      { name, password, salt: Buffer.from(cluster.deps.random.uuid(), 'base64url') },
+      timeoutMs,
+    )
     return onPassword(name, password)
   }
   for (const user of await listUsers(cluster, [name], timeoutMs))

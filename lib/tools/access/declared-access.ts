@@ -10,7 +10,7 @@ export interface DeclaredUser {
   readonly isAbsent: boolean
 }
 
-/** The declared access. A list is undefined if no file has its section, and that kind is then neither read nor pruned. */
+/** The declared access. A list is undefined if no file has its section, and it is then neither read nor pruned. */
 export interface DeclaredAccess {
   readonly acls: readonly Acl[] | undefined
   /** Each entity appears once. */

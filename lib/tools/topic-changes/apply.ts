@@ -1,4 +1,4 @@
-/** Brings topics to their declared state. It plans and executes repeatedly, until a new plan finds nothing left to do. */
+/** Brings topics to their declared state. It plans and executes repeatedly, until a new plan finds nothing to do. */
 import type { Reassignment } from '../../client/admin/reassignments.ts'
 import { describeCluster } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'

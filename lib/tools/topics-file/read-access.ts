@@ -12,20 +12,24 @@ import { aclsOfEntry, aclWords, quotasOfEntry } from './access-entries.ts'
 import type { AccessSection } from './parse.ts'
 import type { FileError, YamlValue } from './yaml-tree.ts'
 
-/** Derives the ACLs of a role from the arguments of `samsa acl allow USER to run …`. Throws Failure. */
-export type RoleReader = (words: readonly string[]) => Promise<readonly Omit<Acl, 'permission'>[]>
+/** The inputs outside the files to which an entry can refer. */
+export interface AccessSources {
+  /** Derives the ACLs of a role from the arguments of `samsa acl allow USER to run …`. Throws Failure. */
+  readRole(words: readonly string[]): Promise<readonly Omit<Acl, 'permission'>[]>
+  readonly env: Readonly<Record<string, string | undefined>>
+}
 
 const passwordAdvice = 'Write "password: { env: NAME }" or "password: { file: PATH }".'
 
 /** Collects the access of several files. */
 export class AccessReader {
-  readonly #readRole: RoleReader
+  readonly #sources: AccessSources
   #acls: Map<string, Acl> | undefined
   #quotas: Map<string, EntityQuotas> | undefined
   readonly #users = new Map<string, DeclaredUser>()
 
-  constructor(readRole: RoleReader) {
-    this.#readRole = readRole
+  constructor(sources: AccessSources) {
+    this.#sources = sources
   }
 
   get declared(): DeclaredAccess {
@@ -66,7 +70,7 @@ export class AccessReader {
       for (const acl of aclsOfEntry(entry)) this.#acls?.set(aclKey(acl), acl)
       return
     }
-    for (const grant of await this.#readRole(withPathIn(folder, line.words))) {
+    for (const grant of await this.#sources.readRole(withPathIn(folder, line.words))) {
       const acl = { ...grant, permission: line.permission }
       this.#acls?.set(aclKey(acl), acl)
     }
@@ -98,7 +102,8 @@ export class AccessReader {
     if (stateText !== 'present' && stateText !== 'absent')
       throw usageFailure(`the state of "${name}" is not valid.`, 'Write "absent" to delete the user, or "present".')
     const isAbsent = stateText === 'absent'
-    const password = isAbsent || source === undefined ? undefined : await readPassword(name, source, folder)
+    const password =
+      isAbsent || source === undefined ? undefined : await readPassword(name, source, folder, this.#sources)
     this.#users.set(name, { name, password, isAbsent })
   }
 }
@@ -109,7 +114,7 @@ const shapes = {
   users: 'names, such as "app: { password: { env: APP_PASSWORD } }"',
 } as const
 
-/** Makes the file of a role relative to the topics file. A missing file must not pass for the name of an application. */
+/** Makes the file of a role relative to the topics file. A missing file must not pass for an application's name. */
 function withPathIn(folder: string, words: readonly string[]): readonly string[] {
   const [, , , kind, name] = words
   if (name === undefined || (kind !== 'stream' && kind !== 'connect')) return words
@@ -119,16 +124,16 @@ function withPathIn(folder: string, words: readonly string[]): readonly string[]
   return words.with(4, path)
 }
 
-async function readPassword(user: string, source: YamlValue, folder: string): Promise<string> {
+async function readPassword(user: string, source: YamlValue, folder: string, { env }: AccessSources): Promise<string> {
   const [first, ...others] = source.kind === 'map' ? source.entries : []
   const [kind, { value } = { value: undefined }] = first ?? []
   if (value?.kind !== 'text' || others.length > 0 || (kind !== 'file' && kind !== 'env'))
     throw usageFailure(`the password of "${user}" must come from a variable or a file.`, passwordAdvice)
   // A value that is no name may be the password itself, which a shell or a template has substituted.
-  if (kind === 'env' && !/^[A-Z_][A-Z\d_]*$/.test(value.text) && process.env[value.text] === undefined)
+  if (kind === 'env' && !/^[A-Z_][A-Z\d_]*$/.test(value.text) && env[value.text] === undefined)
     throw usageFailure(`the variable for the password of "${user}" is not set.`, 'Write only its name, without "$".')
   const password =
-    kind === 'env' ? process.env[value.text] : (await readText(resolve(folder, value.text))).split(/\r?\n|\r/, 1)[0]
+    kind === 'env' ? env[value.text] : (await readText(resolve(folder, value.text))).split(/\r?\n|\r/, 1)[0]
   if (password !== undefined && password !== '') return password
   const place =
     kind === 'env' ? `the variable ${value.text} is empty or not set` : `the first line of ${value.text} is empty`

@@ -5,7 +5,7 @@ import { Failure, usageFailure } from '../common/failure.ts'
 import { inputName, readText } from '../common/input.ts'
 import { plural } from '../../common/quantities.ts'
 import type { DeclaredAccess } from '../access/declared-access.ts'
-import type { AccessReader, RoleReader } from './read-access.ts'
+import type { AccessReader, AccessSources } from './read-access.ts'
 import { parseTopics, type TopicSpec } from './parse.ts'
 
 /** Reads the schemas of a topic. Their paths are relative to `folder`. Throws Failure. */
@@ -36,8 +36,8 @@ export interface Declarations {
   readonly hasAccess: boolean
 }
 
-/** Reads all files, and their access only with `readRole`. Throws a Failure that lists every error. */
-export async function readTopicsFiles(files: readonly string[], readRole?: RoleReader): Promise<Declarations> {
+/** Reads all files, and their access only with `sources`. Throws a Failure that lists every error. */
+export async function readTopicsFiles(files: readonly string[], sources?: AccessSources): Promise<Declarations> {
   let access: AccessReader | undefined
   let hasAccess = false
   const topics = new Map<string, DeclaredTopic>()
@@ -57,9 +57,9 @@ export async function readTopicsFiles(files: readonly string[], readRole?: RoleR
         })
     }
     hasAccess ||= parsed.access.length > 0
-    if (readRole !== undefined)
+    if (sources !== undefined)
       for (const section of parsed.access) {
-        access ??= new (await import('./read-access.ts')).AccessReader(readRole)
+        access ??= new (await import('./read-access.ts')).AccessReader(sources)
         errors.push(...(await access.add(section, file)))
       }
     errors.sort((a, b) => a.line - b.line)

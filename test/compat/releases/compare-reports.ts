@@ -1,4 +1,4 @@
-/** Runs the table of commands and conditions with this build and with releases, and compares their stdout and exit codes. */
+/** Compares the stdout and exit codes of this build and of releases, for every command under every condition. */
 import { forEachLimited } from '../../../lib/io/concurrency.ts'
 import { runChild } from '../../support/children.ts'
 import { changes, clusterChanges, reads, type Row } from '../../tools/cli/reports/commands.ts'

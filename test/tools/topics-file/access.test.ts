@@ -15,7 +15,7 @@ t.teardown(() => removeFolder(folder))
 const file = join(folder, 'cluster.yaml')
 const read = async (text: string) => {
   await writeFile(file, text)
-  return (await readTopicsFiles([file], programAcls)).access
+  return (await readTopicsFiles([file], { readRole: programAcls, env: process.env })).access
 }
 
 t.test('a file declares ACLs, roles, quotas and users, with paths relative to it', async (t) => {

@@ -50,20 +50,8 @@ export function exitCodeOf({ result }: Verdict): number {
 }
 
 function printVerdictJson(verdict: Verdict, { history, repeat, script, page, dir }: VerdictPlace): void {
-  const {
-    result,
-    reasons,
-    warnings,
-    effects,
-    begun,
-    ended,
-    anomalies,
-    anomalyCount,
-    records,
-    transactions,
-    faults,
-    longestMs,
-  } = verdict
+  const { result, reasons, warnings, effects, begun, ended, anomalies, anomalyCount } = verdict
+  const { records, transactions, faults, longestMs } = verdict
   printJson({
     passed: result === 'passed',
     result,

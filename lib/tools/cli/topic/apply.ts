@@ -12,7 +12,7 @@ import { exit, type Failure } from '../../common/failure.ts'
 import { plural } from '../../../common/quantities.ts'
 import { print, printJson, say } from '../shared/output.ts'
 import { reportFailures, withCluster } from '../shared/with-cluster.ts'
-import type { RoleReader } from '../../topics-file/read-access.ts'
+import type { AccessSources } from '../../topics-file/read-access.ts'
 import { warnOfMinIsr } from './warnings.ts'
 import { planTable } from './plan-text.ts'
 import { viewTopics, type View } from '../../../client/admin/views.ts'
@@ -21,11 +21,14 @@ import { isHiddenTopic } from '../../../common/topic-names.ts'
 
 const loadAccess = () => import('./access.ts')
 
-const readRole: RoleReader = async (words) => (await import('../acl/application-acls.ts')).programAcls(words)
+const accessSources: AccessSources = {
+  readRole: async (words) => (await import('../acl/application-acls.ts')).programAcls(words),
+  env: process.env,
+}
 
 /** Prints the changes that the files require, and applies them. */
 export async function topicApply(files: readonly string[], flags: TopicApplyFlags): Promise<number> {
-  const { topics: declared, access: declaredAccess } = await readTopicsFiles(files, readRole)
+  const { topics: declared, access: declaredAccess } = await readTopicsFiles(files, accessSources)
   return withCluster(flags, async (cluster, timeoutMs) => {
     const isDryRun = flags.dryRun === true
     const options = { prune: flags.prune, wait: flags.wait }
@@ -76,7 +79,7 @@ export async function topicApply(files: readonly string[], flags: TopicApplyFlag
  * returns the exit code.
  */
 export async function prepareTopics(file: string): Promise<(dir: string, timeout: number) => Promise<number>> {
-  const { topics: declared, access } = await readTopicsFiles([file], readRole)
+  const { topics: declared, access } = await readTopicsFiles([file], accessSources)
   return (dir, timeout) => {
     const flags = { dir, timeout, isDirNamed: true, prefersLocal: true }
     return withCluster(flags, async (cluster, timeoutMs) => {
