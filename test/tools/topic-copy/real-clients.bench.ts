@@ -2,8 +2,8 @@
  * `node bin/build/run.js test/tools/topic-copy/real-clients.bench.ts --bootstrap HOST:PORT`: checks `samsa topic copy`
  * on a running cluster, which can be Apache Kafka. It needs kcat, Java, Maven and `npm run build:test`.
  *
- * The Java client and librdkafka write a source, whose partitions are increased halfway. After the copy, they write each
- * key to the target, where it must arrive behind its history. `--copies N` then adds random copies.
+ * The Java client and librdkafka write a source, whose partitions are increased halfway. After the copy, they write
+ * each key to the target, where it must arrive behind its history. `--copies N` then adds random copies.
  */
 import assert from 'node:assert/strict'
 import { parseArgs } from 'node:util'
@@ -50,7 +50,7 @@ for (const [partitioner, producer] of Object.entries(producers))
     await copies.admin.createPartitions(source, 5)
     await produce(source, 'grown')
     const { code, stderr, report } = await copies.copy(`${source} ${target} -p ${partitions}`)
-    assert.deepEqual({ code, partitioner: report.partitioner, stderr }, { code: 0, partitioner, stderr: '' })
+    assert.deepEqual([code, report.partitioner, report.warnings], [0, partitioner, []], stderr)
     await produce(target, 'new')
     const histories = (await copies.logs(target)).flatMap((log) => {
       const byKey = new Map()

@@ -13,7 +13,8 @@ const keysByCommand: Readonly<Record<string, string>> = {
   'node stop': 'stopped',
   ...all('', '', 'ui', 'wait', 'profile', 'user', 'storage trust', 'stream skip', 'schema', 'connect add'),
   ...all('', '', 'connect snapshot', 'backup create'),
-  status: 'nodes partitions problems warnings findings quarantine forks unreachableAddresses outdatedNodes',
+  status: `nodes partitions problems warnings findings quarantine forks unreachableAddresses outdatedNodes
+    health quorum stores verdicts durability lackingTopics ignoringAcls`,
   ps: 'clusters',
   clients: 'clients evicted observedMs',
   save: 'saved',
@@ -21,7 +22,8 @@ const keysByCommand: Readonly<Record<string, string>> = {
   dump: 'records bytes',
   restore: 'topics records groups',
   redrive: 'records',
-  explain: 'events partitions findings problems transactions quarantine stalledReplicas',
+  explain: `events partitions findings problems transactions quarantine stalledReplicas
+    brokers health logStart minInsyncReplicas`,
   lag: 'groups',
   acl: 'acls',
   quota: 'quotas',
@@ -35,6 +37,7 @@ const keysByCommand: Readonly<Record<string, string>> = {
   'cluster describe': 'topics partitions underReplicated underMinIsr offline brokers controllers features',
   'cluster safe-to-stop': 'reasons warnings',
   'cluster maintenance enable': 'warnings',
+  'cluster maintenance disable': 'leaders',
   'cluster decommission': 'removedVoters unregistered running',
   'cluster rebalance': 'partitions brokers',
   config: 'changed',
@@ -56,6 +59,7 @@ const keysByCommand: Readonly<Record<string, string>> = {
   'reassign status': 'reassignments',
   'reassign cancel': 'cancelled errors',
   ...all('errors warnings', 'schema', 'check', 'register'),
+  'schema takeover': 'skippedIds',
   'schema delete': 'versions',
   ...all('logs', '', 'storage verify', 'log verify', 'storage quarantine'),
   'stream status': 'processes topics',
@@ -63,8 +67,8 @@ const keysByCommand: Readonly<Record<string, string>> = {
   'stream reset': 'topics',
   topic: 'topics',
   'topic create': 'topics errors',
-  'topic copy':
-    'partitions offsets records bytes verifiedRecords abortedRecords deletedOffsets remainingRecords openTransactions groups warnings',
+  'topic copy': `partitions offsets records bytes verifiedRecords abortedRecords deletedOffsets remainingRecords
+    openTransactions groups warnings copyMs verifyMs`,
   'topic delete': 'deleted errors',
   'topic empty': 'emptied errors ranges',
   'topic apply': 'changes errors undeclared accessChanges undeclaredAccess uncomparedPasswords',
