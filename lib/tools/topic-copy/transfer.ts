@@ -63,9 +63,11 @@ export class Transfer {
       ranges = newer
     }
     await this.#copyRanges(ranges)
+    const order =
+      this.#plan.whole.length <= mergedPartitions ? 'are ordered by their timestamps' : 'may have changed their order'
     if (this.#strays > 0)
       this.#job.onWarning(
-        `${this.#sourcePartitioner} does not explain the source partition of ${plural(this.#strays, 'record')}. Where a key is in several partitions of "${this.#job.source}", its records are ordered by their timestamps.`,
+        `${this.#sourcePartitioner} does not explain the source partition of ${plural(this.#strays, 'record')}. Where a key is in several partitions of "${this.#job.source}", its records ${order}.`,
       )
   }
 

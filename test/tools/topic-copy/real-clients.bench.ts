@@ -2,8 +2,8 @@
  * `node bin/build/run.js test/tools/topic-copy/real-clients.bench.ts --bootstrap HOST:PORT`: checks `samsa topic copy`
  * on a running cluster, which can be Apache Kafka. It needs kcat, Java, Maven and `npm run build:test`.
  *
- * The Java client and librdkafka write a source, whose partitions are increased halfway. After the copy, they write each
- * key to the target, where it must arrive behind its history. `--copies N` then adds random copies.
+ * The Java client and librdkafka write a source, whose partitions are increased halfway. After the copy, they write
+ * each key to the target, where it must arrive behind its history. `--copies N` then adds random copies.
  */
 import assert from 'node:assert/strict'
 import { parseArgs } from 'node:util'
