@@ -16,6 +16,30 @@ export const knownDifferences: readonly { readonly pattern: RegExp; readonly rea
     pattern: /leaderless: cluster unregister( --json)?: exit code 6 became 3/,
     reason: 'Without a controller, 0.7.0 reported that a dead broker is alive.',
   },
+  {
+    pattern: /: (events|schema list|log dump|storage dump) --json: stdout became empty/,
+    reason: 'A command that prints an array or a stream reports its failure on stderr, as 0.7.0 did.',
+  },
+  {
+    pattern: /5ed6a16a: (hidden|offline): (lag|group (lag|describe))( --json)?: (the text|\.groups)/,
+    reason: 'Since 0.8.0, a total lag is unknown if the lag of one partition is.',
+  },
+  {
+    pattern: /5ed6a16a: hidden: (reassign plan|group reset|status|cluster describe|explain)( --json)?: (exit code|\.)/,
+    reason: 'Since 0.8.0, commands count the topics that ACLs hide, and fail if their result would omit one.',
+  },
+  {
+    pattern: /5ed6a16a: invalid: config unset( --json)?: exit code 0 became 5/,
+    reason: 'Since 0.8.0, a misspelled config is an error.',
+  },
+  {
+    pattern: /5ed6a16a: (offline: topic alter( --json)?: exit code 3 became 0|moving: reassign execute --json)/,
+    reason: 'Since 0.8.0, these commands report the change that they have made.',
+  },
+  {
+    pattern: /: status --json: \.(stores\.\d+\.scrubber|verdicts)\./,
+    reason: 'Not a difference: these observations change between two runs.',
+  },
   { pattern: / \[\] became false$/, reason: 'A list that is unknown is no longer empty.' },
   {
     pattern: /: status( --json: \.outdatedNodes|: the text ".*Warning: nodes?)/,
@@ -23,7 +47,7 @@ export const knownDifferences: readonly { readonly pattern: RegExp; readonly rea
   },
   {
     pattern:
-      /: (cluster (rebalance|decommission|maintenance enable)|leader elect|quorum transfer)( --json)?: (the text|\.)/,
+      /: (cluster (rebalance|decommission|maintenance (en|dis)able)|leader elect|quorum transfer)( --json)?: (the text|\.)/,
     reason: 'Not a difference: the builds take turns, and each finds the replicas where the previous one has put them.',
   },
   {

@@ -146,6 +146,14 @@ ${firstProgram('docs/test/temporary-clusters.md', '## Inject faults')}`,
     omitted: {
       'samsa chaos run': aMinute,
       'samsa up --secure': 'test/tools/cli/up/secure.long.test.ts',
+      ...Object.fromEntries(
+        [
+          'samsa up --nodes 6 --racks a,b,c',
+          'samsa chaos kill rack:a --for 5s',
+          'samsa chaos split rack:a/rack:b,rack:c --for 5s',
+          'samsa chaos link rack:a rack:b --delay 30ms',
+        ].map((command) => [command, 'needs another cluster; test/tools/cli/up/racks.long.test.ts']),
+      ),
       'samsa chaos run --faults wipe,rollback,kill': aMinute,
       'samsa chaos run --workload engine --faults isolate,kill-all --hold 4s --seconds 12 --partitions 3 --rate 12 --seed 17':
         'test/bench/planted runs it',
