@@ -52,10 +52,6 @@ export const rejectionReasons = {
     text: 'a batch is too large',
     remedy: "Send smaller records, or raise the topic's max.message.bytes.",
   },
-  RECORD_LIST_TOO_LARGE: {
-    text: 'a batch is larger than a segment',
-    remedy: "Send smaller batches, or raise the topic's segment.bytes.",
-  },
   INVALID_RECORD: {
     text: 'a record is invalid',
     remedy: "The producer's error names the record. A compacted topic needs keys.",

@@ -1,4 +1,4 @@
-/** Diagnoses the cluster's own part in the trouble of a group, which comes before any guess about its application. Performs no I/O. */
+/** Diagnoses the cluster's part in the trouble of a group, before any guess about its application. Performs no I/O. */
 import { type ClientRejection, reasonOf, rejectionText } from '../../common/client-rejections.ts'
 import type { Problem } from '../../common/health/problem.ts'
 import type { Millis } from '../../common/ids.ts'
@@ -34,7 +34,7 @@ const memberApis =
   /^(Fetch|ListOffsets|Metadata|FindCoordinator|Offset(Commit|Fetch|ForLeaderEpoch)|(Join|Sync)Group|.*Heartbeat|Share.*)$/
 const statusRemedy: Remedy = { purpose: 'To see the problems of the cluster', command: 'samsa status' }
 
-/** Returns the verdicts. `lag` is undefined for a group that could not be described, and `idleMs` is the time since its last progress. */
+/** `lag` is undefined for a group that could not be described, and `idleMs` is the time since its last progress. */
 export function clusterVerdicts(
   name: string,
   evidence: ClusterEvidence,
@@ -48,6 +48,7 @@ export function clusterVerdicts(
   return [
     unavailableCoordinator(name, evidence),
     unreadableRecords(name, evidence, rejections, lag),
+    lag?.group.type === 'share' ? leaderlessPartitions(evidence.partitions) : undefined,
     starvedPartitions(name, evidence.partitions),
     rejectedRequests(name, rejections, lag, idleMs),
   ].flatMap((verdict) => verdict ?? [])
@@ -85,6 +86,22 @@ function unavailableCoordinator(name: string, { coordinators }: ClusterEvidence)
     ],
     ...replicaFacts(first),
     ...(isCertain && { explains: 'all' }),
+  }
+}
+
+/** Only share groups need this rule. For the others, `noLeader` finds these partitions in their snapshots. */
+function leaderlessPartitions(all: readonly KnownPartition[]): ClusterVerdict | undefined {
+  const partitions = all.filter(({ leader }) => leader < 0)
+  const [first] = partitions
+  if (first === undefined) return undefined
+  const sentences = [`${formatPartitions(partitions)} cannot be read without a leader.`]
+  return {
+    cause: 'no leader',
+    health: 'unhealthy',
+    sentences,
+    ...replicaFacts(first),
+    partitions,
+    explains: partitions,
   }
 }
 

@@ -38,9 +38,12 @@ export function describeGroupActivityApi(services: Services): ApiHandler {
         resourceType === 'group' && resourceName === groupId
       const rejections = services.clients
         .all()
-        .filter((entry) => isOfGroup(entry) || entry.rejections.some(isAboutGroup))
-        .flatMap((entry) => rejectionsOf(entry, services, context))
-        .filter((rejection) => rejection.agoMs < recentMs && (isOfGroup(rejection) || isAboutGroup(rejection)))
+        .flatMap((entry) => {
+          const isMember = isOfGroup(entry) || entry.shareGroups.includes(groupId)
+          if (isMember) return rejectionsOf(entry, services, context)
+          return entry.rejections.some(isAboutGroup) ? rejectionsOf(entry, services, context).filter(isAboutGroup) : []
+        })
+        .filter((rejection) => rejection.agoMs < recentMs)
         .sort((a, b) => a.agoMs - b.agoMs)
         .slice(0, maxRejections)
       const isDenial = ({ reason }: Rejection): boolean => reason.endsWith('_AUTHORIZATION_FAILED')

@@ -46,6 +46,8 @@ export interface ClientEntry {
   /** Its most recently added topics. */
   readonly written: TopicId[]
   readonly read: TopicId[]
+  /** The share groups that it has joined most recently. A member that a denial ends leaves no other trace. */
+  readonly shareGroups: string[]
   /** Ordered from the least to the most recent. */
   readonly rejections: CountedRejection[]
   isEvicted: boolean
@@ -69,6 +71,7 @@ const fairShare = 100
 /** A client with this many requests ranks as high as any busier one. */
 const establishedRequests = 20
 const maxRejections = 6
+const maxShareGroups = 2
 const maxTextLength = 200
 const anonymous = 'User:ANONYMOUS'
 
@@ -105,6 +108,12 @@ export class ClientTable {
     entry.requests++
     entry.seenAt = this.#clock.monotonic()
     return entry
+  }
+
+  /** Records that a client is a member of a share group. */
+  joined({ shareGroups }: ClientEntry, groupId: string): void {
+    if (groupId.length > maxTextLength || shareGroups.includes(groupId)) return
+    if (shareGroups.push(groupId) > maxShareGroups) shareGroups.shift()
   }
 
   /** Records a rejection of a connection, whose client id is known only if it has sent a request. */
@@ -172,6 +181,7 @@ export class ClientTable {
       seenAt: 0,
       written: [],
       read: [],
+      shareGroups: [],
       rejections: [],
       isEvicted: false,
     }

@@ -1,4 +1,7 @@
-/** Finds the rejections in a response. Produce reports its own, because it may have no response, and ACL denials have the audit log's details. */
+/**
+ * Finds the rejections in a response. Produce reports its own, because it may have no response, and the audit log
+ * reports the denials, because it knows their details.
+ */
 import { isRejectionReason } from '../../../common/client-rejections.ts'
 import { errorName } from '../../../common/errors.ts'
 import type { ClientEntry, ClientTable } from './client-table.ts'
@@ -22,9 +25,8 @@ interface TopicPart {
 const withPartitions: ReadonlySet<string> = new Set(['Fetch', 'ShareFetch', 'OffsetCommit', 'TxnOffsetCommit'])
 const watched: ReadonlySet<string> = new Set([
   ...withPartitions,
-  ...'JoinGroup SyncGroup Heartbeat ConsumerGroupHeartbeat ShareGroupHeartbeat StreamsGroupHeartbeat InitProducerId'.split(
-    ' ',
-  ),
+  ...['JoinGroup', 'SyncGroup', 'Heartbeat', 'InitProducerId'],
+  ...['ConsumerGroupHeartbeat', 'ShareGroupHeartbeat', 'StreamsGroupHeartbeat'],
 ])
 
 /** Records the first error of the response, and of each of its topics, if it is a rejection. */
@@ -37,10 +39,11 @@ export function recordRejections(
 ): void {
   if (!watched.has(api) || typeof given !== 'object' || given === null) return
   const response = given as Response
+  const { groupId } = request as { readonly groupId?: string | null }
+  if (api === 'ShareFetch' || api === 'ShareGroupHeartbeat') table.joined(client, groupId ?? '')
   const record = (code: number, topic?: TopicPart): void => {
     const reason = errorName(code)
     if (!isRejectionReason(reason) || reason.endsWith('_AUTHORIZATION_FAILED')) return
-    const { groupId } = request as { readonly groupId?: string | null }
     const resource = api.endsWith('Fetch')
       ? { resourceType: 'topic', resourceName: topic?.topic || topic?.topicId || '' }
       : { resourceType: 'group', resourceName: groupId ?? '' }

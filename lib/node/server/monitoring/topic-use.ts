@@ -1,4 +1,4 @@
-/** The last writers and readers of each topic on a broker. Unlike the client table, it never forgets that a topic was used. */
+/** The last writers and readers of each topic on a broker. Unlike the client table, it evicts no topic. */
 import { toolClientIds } from '../../../common/client-faults.ts'
 import type { Clock } from '../../../common/deps.ts'
 import type { Millis, TopicId } from '../../../common/ids.ts'

@@ -1,0 +1,167 @@
+/** Crosses the reasons for a rejection with `clients`, `status`, and the diagnoses of groups with the same client id. */
+import t from 'tap'
+import { rejectionReasons } from '../../../../lib/common/client-rejections.ts'
+import { encodeRequest } from '../../../../lib/protocol/frames.ts'
+import { produce } from '../../../../lib/protocol/schemas/00-produce.ts'
+import { offsetCommit } from '../../../../lib/protocol/schemas/08-offset-commit.ts'
+import { joinGroup } from '../../../../lib/protocol/schemas/11-join-group.ts'
+import { initProducerId } from '../../../../lib/protocol/schemas/22-init-producer-id.ts'
+import { consumerGroupHeartbeat } from '../../../../lib/protocol/schemas/68-consumer-group-heartbeat.ts'
+import { createCluster } from '../../../../lib/tools/testing/index.ts'
+import { batchOf, batchOfSize, edited } from '../../../node/broker/batches.ts'
+import { assertMatch } from '../../../support/assertions.ts'
+import { commandsWith } from '../../../support/commands.ts'
+import { until } from '../../../support/waiting.ts'
+import { Wire } from '../../../support/wire.ts'
+import { faultsOf, groupKinds, startGroups } from '../explain/running-groups.ts'
+
+const cluster = await createCluster({
+  topics: {
+    plain: {},
+    small: { config: { 'max.message.bytes': '1000', 'message.timestamp.after.max.ms': '1000' } },
+    compacted: { config: { 'cleanup.policy': 'compact' } },
+    forbidden: {},
+    working: {},
+    'denied-topic': {},
+    'denied-groups': {},
+  },
+  set: {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': true,
+  },
+})
+t.teardown(() => cluster.stop())
+const { run, output } = commandsWith(() => ({ env: { SAMSA_BOOTSTRAP: cluster.bootstrap } }))
+const groups = startGroups(cluster.bootstrap, 'working')
+
+const frame = (api, version, value) => Buffer.concat(encodeRequest(api, version, 0, 'working', value))
+const write = (name, records, acks = -1, version = 9) =>
+  frame(produce, version, { acks, timeoutMs: 60_000, topicData: [{ name, partitionData: [{ index: 0, records }] }] })
+const join = (groupId, others = {}) =>
+  frame(joinGroup, 3, {
+    ...{ groupId, sessionTimeoutMs: 30_000, rebalanceTimeoutMs: 30_000, memberId: '', protocolType: 'consumer' },
+    ...{ protocols: [{ name: 'other', metadata: Buffer.alloc(10) }], ...others },
+  })
+const heartbeat = (others) =>
+  frame(consumerGroupHeartbeat, 1, {
+    ...{ groupId: 'other', memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 30_000, topicPartitions: [] },
+    ...{ subscribedTopicNames: ['plain'], ...others },
+  })
+const commit = (committedMetadata) =>
+  frame(offsetCommit, 2, {
+    ...{ groupId: 'manual', generationIdOrMemberEpoch: -1, memberId: '' },
+    topics: [{ name: 'plain', partitions: [{ partitionIndex: 0, committedOffset: 0, committedMetadata }] }],
+  })
+const transaction = (transactionalId, transactionTimeoutMs) =>
+  frame(initProducerId, 1, { transactionalId, transactionTimeoutMs })
+const changed = (bytes: Buffer, change: (bytes: Buffer) => unknown) => (change(bytes), bytes)
+
+const requests = {
+  unsupportedVersion: changed(commit(''), (bytes) => bytes.writeInt16BE(1, 6)),
+  invalidRequest: changed(commit('').subarray(0, 30), (bytes) => bytes.writeInt32BE(26)),
+  oversizedRequest: Buffer.from('7fffffff00000000', 'hex'),
+  wrongProtocol: Buffer.from('GET / HTTP/1.1\r\n\r\n'),
+  TOPIC_AUTHORIZATION_FAILED: write('forbidden', batchOf(1)),
+  GROUP_AUTHORIZATION_FAILED: join('forbidden'),
+  TRANSACTIONAL_ID_AUTHORIZATION_FAILED: transaction('forbidden', 1000),
+  MESSAGE_TOO_LARGE: write('small', batchOfSize(2000)),
+  INVALID_RECORD: write('compacted', batchOfSize(10)),
+  CORRUPT_MESSAGE: write(
+    'plain',
+    changed(batchOf(1), (batch) => batch[20]++),
+  ),
+  INVALID_TIMESTAMP: write('small', batchOf(1, {}, 2 ** 45)),
+  UNSUPPORTED_COMPRESSION_TYPE: write(
+    'plain',
+    edited(batchOf(1), (batch) => batch.writeInt16BE(4, 21)),
+    -1,
+    6,
+  ),
+  INVALID_REQUIRED_ACKS: write('plain', batchOf(1), 2),
+  INVALID_TRANSACTION_TIMEOUT: transaction('slow', 2 ** 30),
+  INCONSISTENT_GROUP_PROTOCOL: join('working-classic'),
+  UNSUPPORTED_ASSIGNOR: heartbeat({ serverAssignor: 'other' }),
+  INVALID_SESSION_TIMEOUT: join('other', { sessionTimeoutMs: 1 }),
+  INVALID_REGULAR_EXPRESSION: heartbeat({ subscribedTopicRegex: '(' }),
+  OFFSET_METADATA_TOO_LARGE: commit('x'.repeat(10_000)),
+}
+
+async function send(request: Buffer): Promise<void> {
+  const wire = await Wire.open(Number(cluster.bootstrap.split(':')[1]))
+  await wire.requestFrame([request]).catch(() => undefined)
+  wire.close()
+}
+
+const explain = async (topic: string, causes?: readonly string[]): Promise<string[]> =>
+  (await Promise.all(groupKinds.map((kind) => output(`explain group ${topic}-${kind} --json --timeout 2m`)))).flatMap(
+    (text) => faultsOf(text, causes),
+  )
+
+t.test('each rejection is listed with its remedy, and no working group is blamed', async (t) => {
+  t.teardown(() => groups.stop())
+  for (const resource of ['write forbidden', 'read group forbidden', 'write transactional-id forbidden'])
+    await output(`acl deny ANONYMOUS to ${resource}`)
+  await groups.progress()
+  for (const [reason, request] of Object.entries(requests)) {
+    // A coordinator may still be loading at first.
+    const rejection = await until(`${reason} is listed`, async () => {
+      for (let times = 0; times < 3; times++) await send(request)
+      const { clients } = JSON.parse(await output('clients --rejected --json'))
+      return clients.flatMap(({ rejections }) => rejections).find((one) => one.reason === reason)
+    })
+    t.ok(rejection.message.includes(rejectionReasons[reason].text) && rejection.remedy.length > 10, reason)
+    t.strictSame(await explain('working'), [], reason)
+  }
+})
+
+t.test('repeated rejections are a warning that changes no exit code', async (t) => {
+  const status = await until('the warning', async () => {
+    await send(requests.MESSAGE_TOO_LARGE)
+    const result = await run('status --fail-on-warning')
+    return result.stdout.includes('Brokers keep rejecting') && result
+  })
+  t.equal(status.code, 0)
+})
+
+t.test('groups that an ACL blocks are not healthy', async (t) => {
+  const denials = {
+    'denied-topic': ['read denied-topic'],
+    'denied-groups': groupKinds.map((kind) => `read group denied-groups-${kind}`),
+  }
+  const blocked = Object.entries(denials).map(async ([topic, resources]) => {
+    const denied = startGroups(cluster.bootstrap, topic)
+    t.teardown(() => denied.stop())
+    await denied.progress()
+    for (const resource of resources) {
+      await output(`acl allow ANONYMOUS to ${resource.replace('read', 'all')}`)
+      await output(`acl deny ANONYMOUS to ${resource}`)
+    }
+    await until('several denials', async () => {
+      const { clients } = JSON.parse(await output('clients --rejected --json'))
+      return clients.find(({ clientId }) => clientId === topic)?.rejections.some(({ count }) => count > 10)
+    })
+    return explain(topic, ['not allowed'])
+  })
+  t.strictSame((await Promise.all(blocked)).flat(), [])
+})
+
+t.test('topics name their last users, and a used topic is never unused', async (t) => {
+  const described = await output('topic describe working')
+  assertMatch(t, described, /last writers: working \(127.0.0.1\).*\n.*last readers: working \(127.0.0.1\)/)
+  assertMatch(t, await run('topic delete working --dry-run'), { code: 0, stderr: /last writers: working/ })
+  assertMatch(t, JSON.parse(await output('clients --topic working --json')).clients, [
+    { clientId: 'working', principal: 'User:ANONYMOUS', read: ['working'] },
+  ])
+  assertMatch(t, await run('topic list --unused 1d'), { code: 6, stdout: '', stderr: /have observed only the last/ })
+  await output('topic create idle')
+  const unused = await until('an unused topic', async () => {
+    const startedAt = performance.now()
+    await output('consume plain --exit-at-end')
+    await output('produce small', 'x\n')
+    const { stdout } = await run('topic list --unused 5s')
+    return performance.now() - startedAt < 5000 && stdout.includes('idle') && stdout
+  })
+  t.notOk(unused.includes('small'))
+  for (const action of ['stop', 'start']) await cluster.chaos(action, '1')
+  t.equal((await run('topic list --unused 1h --timeout 2m')).code, 6)
+})
