@@ -129,6 +129,11 @@ ${firstProgram('docs/test/temporary-clusters.md', '## Inject faults')}`,
       'samsa up --topics FILE': 'samsa up --topics topics.yaml',
     },
   },
+  'docs/operate/clients.md': {
+    before: ['samsa up --nodes 1', 'samsa topic create orders'],
+    instead: { 'samsa topic list --unused 7d': 'samsa topic list --unused 1ms' },
+    omitted: { 'samsa topic delete --dry-run': 'test/tools/cli/clients/rejections.long.test.ts' },
+  },
   'docs/operate/explain.md': {
     before: ['samsa up', 'samsa topic create orders'],
     omitted: { 'samsa explain group billing': 'needs a stuck group; test/client/explain' },
