@@ -43,10 +43,10 @@ class Source {
     return key !== null && (key.length > 0 || this.partitioner === 'murmur2')
   }
 
-  #record() {
+  #record(ownKey?: string) {
     const random = this.#random
     const id = this.#ids++
-    const unusual = this.isCompacted ? undefined : [null, Buffer.alloc(0)][random.below(20)]
+    const unusual = ownKey ? Buffer.from(ownKey) : [null, Buffer.alloc(0)][this.isCompacted ? 2 : random.below(20)]
     const key = unusual === undefined ? Buffer.from(`key-${random.below(this.#keys)}`) : unusual
     const headers = [{ key: 'id', value: Buffer.from(String(id)) }]
     if (random.below(4) === 0) headers.push({ key: 'é', value: null }, { key: 'é', value: random.bytes(3) })
@@ -61,10 +61,10 @@ class Source {
   }
 
   /** Writes some records. For an open transaction, it returns the function that ends it. */
-  async write(mode = this.#random.pick(['plain', 'plain', 'commit', 'abort'])) {
+  async write(mode = this.#random.pick(['plain', 'plain', 'commit', 'abort']), keys?: readonly string[]) {
     const { client } = this.#copies
     const options = { codec: this.#random.pick(['none', 'none', 'gzip', 'snappy', 'lz4', 'zstd']), batchBytes: 1500 }
-    const records = range(1 + this.#random.below(120)).map(() => this.#record())
+    const records = (keys ?? range(1 + this.#random.below(120)).fill(undefined)).map((key) => this.#record(key))
     const transactions = new TransactionalProducer(client, `${this.name}-${mode}`, 600_000, options)
     const producer = mode === 'plain' ? new BatchingProducer(client, options) : await transactions.begin()
     const deliveries = await producer.sendAll(this.name, records)
@@ -74,6 +74,12 @@ class Source {
       this.history.sort((a, b) => a.id - b.id)
     }
     return mode === 'open' ? end : end(mode !== 'abort')
+  }
+
+  /** With only a few moved keys, the timestamps decide their order. Unless they rise, more keys must move. */
+  async prepareIncrease() {
+    const keys = range(100).map((index) => `moved-${index}`)
+    if (this.#clock !== 'rising') await this.write('plain', keys)
   }
 
   /** Waits until all brokers know the partitions, which takes a moment on Apache Kafka. */
@@ -203,6 +209,7 @@ export async function checkRandomCopy(copies: Copies, seed: number): Promise<str
   const events = random.below(4) === 0 ? await disturbedRuns(copies, source, random, line) : []
   if (random.below(3) === 0) {
     await writeSome()
+    await source.prepareIncrease()
     await copies.admin.createPartitions(source.name, (source.partitions += 1 + random.below(4)))
     await source.visible()
     events.push('increase')

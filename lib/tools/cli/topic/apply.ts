@@ -21,14 +21,14 @@ import { isHiddenTopic } from '../../../common/topic-names.ts'
 
 const loadAccess = () => import('./access.ts')
 
-const accessSources: AccessSources = {
+const accessSources = (): AccessSources => ({
   readRole: async (words) => (await import('../acl/application-acls.ts')).programAcls(words),
   env: process.env,
-}
+})
 
 /** Prints the changes that the files require, and applies them. */
 export async function topicApply(files: readonly string[], flags: TopicApplyFlags): Promise<number> {
-  const { topics: declared, access: declaredAccess } = await readTopicsFiles(files, accessSources)
+  const { topics: declared, access: declaredAccess } = await readTopicsFiles(files, accessSources())
   return withCluster(flags, async (cluster, timeoutMs) => {
     const isDryRun = flags.dryRun === true
     const options = { prune: flags.prune, wait: flags.wait }
@@ -79,7 +79,7 @@ export async function topicApply(files: readonly string[], flags: TopicApplyFlag
  * returns the exit code.
  */
 export async function prepareTopics(file: string): Promise<(dir: string, timeout: number) => Promise<number>> {
-  const { topics: declared, access } = await readTopicsFiles([file], accessSources)
+  const { topics: declared, access } = await readTopicsFiles([file], accessSources())
   return (dir, timeout) => {
     const flags = { dir, timeout, isDirNamed: true, prefersLocal: true }
     return withCluster(flags, async (cluster, timeoutMs) => {

@@ -5,6 +5,7 @@ import { assertMatch } from '../../../support/assertions.ts'
 import { commandsWith, untilCauseIsNamed } from '../../../support/commands.ts'
 import { patientDetectors, setOptions } from '../../../support/failure-detectors.ts'
 import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
+import { until } from '../../../support/waiting.ts'
 
 const cwd = await temporaryFolder()
 const { run, output } = commandsWith(() => ({
@@ -46,6 +47,8 @@ t.test('without a quorum, known problems are described, but their absence is unk
     const { code, stdout } = await run(`topic describe ${filter} --json --timeout 3`)
     return { code, ...JSON.parse(stdout) }
   }
+  // The remaining node needs a moment to notice that it has lost its quorum.
+  await until('there is no controller', async () => (await describe('--offline')).code !== 0)
   const known = await describe('--under-replicated')
   assertMatch(t, known, { topics: [{ name: 'orders' }] })
   assertMatch(t, await describe('--offline'), { code: 3, topics: false, failures: [{ exitCode: 3 }] })
