@@ -1,4 +1,4 @@
-/** The reasons for which a broker rejects a client, each with its remedy. Rejections that clients expect are not listed. */
+/** The reasons for which a broker rejects a client, with their remedies. Errors that clients expect are not listed. */
 import type { Millis } from './ids.ts'
 import { plural } from './quantities.ts'
 

@@ -3,9 +3,10 @@
  */
 import { errorCode } from '../../../common/errors.ts'
 import { describeGroupActivity } from '../../../protocol/schemas/10005-describe-group-activity.ts'
-import { type ApiHandler, defineApi, type Services } from '../handler.ts'
+import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
+import type { KnownActivity } from '../monitoring/group-activity-types.ts'
 import { authorize, clusterResource } from '../security/authorization.ts'
-import type { Rejection } from '../../../common/client-rejections.ts'
+import type { ClientRejection, Rejection } from '../../../common/client-rejections.ts'
 import type { Millis } from '../../../common/ids.ts'
 import { rejectionsOf } from './shared/client-reports.ts'
 import { authorizeGroup } from './shared/groups.ts'
@@ -31,21 +32,7 @@ export function describeGroupActivityApi(services: Services): ApiHandler {
         clientHost: `/${source.host}`,
         agoMs: Math.round(now - atMs),
       })
-      const isAboutGroup = ({
-        resourceType,
-        resourceName,
-      }: Pick<Rejection, 'resourceType' | 'resourceName'>): boolean =>
-        resourceType === 'group' && resourceName === groupId
-      const rejections = services.clients
-        .all()
-        .flatMap((entry) => {
-          const isMember = isOfGroup(entry) || entry.shareGroups.includes(groupId)
-          if (isMember) return rejectionsOf(entry, services, context)
-          return entry.rejections.some(isAboutGroup) ? rejectionsOf(entry, services, context).filter(isAboutGroup) : []
-        })
-        .filter((rejection) => rejection.agoMs < recentMs)
-        .sort((a, b) => a.agoMs - b.agoMs)
-        .slice(0, maxRejections)
+      const rejections = recentRejections(groupId, isOfGroup, services, context)
       const isDenial = ({ reason }: Rejection): boolean => reason.endsWith('_AUTHORIZATION_FAILED')
       const seesUsers = authorize(context, 'describe', clusterResource)
       return {
@@ -97,4 +84,24 @@ export function describeGroupActivityApi(services: Services): ApiHandler {
       refusals: [],
     }),
   })
+}
+
+/** Returns the rejections of a group's clients, and those of other clients that name the group, most recent first. */
+function recentRejections(
+  groupId: string,
+  isOfGroup: KnownActivity['isOfGroup'],
+  services: Services,
+  context: RequestContext,
+): readonly ClientRejection[] {
+  const isAboutGroup = ({ resourceType, resourceName }: Pick<Rejection, 'resourceType' | 'resourceName'>): boolean =>
+    resourceType === 'group' && resourceName === groupId
+  return services.clients
+    .all()
+    .flatMap((entry) => {
+      if (isOfGroup(entry) || entry.shareGroups.includes(groupId)) return rejectionsOf(entry, services, context)
+      return entry.rejections.some(isAboutGroup) ? rejectionsOf(entry, services, context).filter(isAboutGroup) : []
+    })
+    .filter(({ agoMs }) => agoMs < recentMs)
+    .sort((a, b) => a.agoMs - b.agoMs)
+    .slice(0, maxRejections)
 }

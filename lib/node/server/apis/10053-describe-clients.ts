@@ -1,4 +1,4 @@
-/** DescribeClients (10053), version 0, a Samsa extension. Returns this broker's client table, and the users of topics. */
+/** DescribeClients (10053), version 0, a Samsa extension. Returns this broker's clients, and the users of topics. */
 import { errorCode } from '../../../common/errors.ts'
 import type { TopicId } from '../../../common/ids.ts'
 import { mapSteps } from '../../../common/steps.ts'

@@ -35,6 +35,11 @@ const explanations: Partial<Record<ErrorName, Explanation>> = {
     message: (group) => `the coordinator of group "${group}" is still loading its offsets.`,
     advice: () => 'Try again in a moment.',
   },
+  NOT_COORDINATOR: {
+    exitCode: exit.unreachable,
+    message: (group) => `no broker acts as the coordinator of group "${group}" at the moment.`,
+    advice: () => '"samsa status" shows whether the cluster has a controller.',
+  },
   COORDINATOR_NOT_AVAILABLE: {
     exitCode: exit.unreachable,
     message: (group) =>

@@ -1,4 +1,4 @@
-/** Crosses the reasons for a rejection with `clients`, `status`, and the diagnoses of groups with the same client id. */
+/** Crosses the reasons for a rejection with `clients`, `status`, and the diagnoses of groups with that client id. */
 import t from 'tap'
 import { rejectionReasons } from '../../../../lib/common/client-rejections.ts'
 import { encodeRequest } from '../../../../lib/protocol/frames.ts'
@@ -81,7 +81,7 @@ const requests = {
   INVALID_TRANSACTION_TIMEOUT: transaction('slow', 2 ** 30),
   INCONSISTENT_GROUP_PROTOCOL: join('working-classic'),
   UNSUPPORTED_ASSIGNOR: heartbeat({ serverAssignor: 'other' }),
-  INVALID_SESSION_TIMEOUT: join('other', { sessionTimeoutMs: 1 }),
+  INVALID_SESSION_TIMEOUT: join('other', { sessionTimeoutMs: 2 ** 30 }),
   INVALID_REGULAR_EXPRESSION: heartbeat({ subscribedTopicRegex: '(' }),
   OFFSET_METADATA_TOO_LARGE: commit('x'.repeat(10_000)),
 }

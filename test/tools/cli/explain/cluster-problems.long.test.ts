@@ -1,4 +1,4 @@
-/** Crosses the problems of a cluster with running groups: a blocked one is not healthy, and a working one is not blamed. */
+/** Crosses the problems of a cluster with groups: a blocked one is not healthy, and a working one is not blamed. */
 import { open, readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
