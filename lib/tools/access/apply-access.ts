@@ -48,7 +48,8 @@ export async function planAccessFor(
     const reason = lockoutOf(state.acls, plan.steps, caller, needed)
     if (reason !== undefined)
       throw new Failure(exit.conflict, `the files could lock out ${caller.principal ?? 'this client'}: ${reason}.`, {
-        advice: `Correct the files. If that change is intended, make it with "samsa acl" or "samsa user".`,
+        advice:
+          'Correct the files, or make that change with "samsa acl" or "samsa user". "samsa acl allow USER to all cluster" lets a user administer the cluster.',
       })
   }
   const uncompared = [...matches].flatMap(([name, match]) => (match === 'unknown' ? name : [])).sort()

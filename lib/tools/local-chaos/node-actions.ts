@@ -21,6 +21,8 @@ export interface ActionOptions {
   readonly grace?: number | undefined
   /** Whether a start waits until the nodes are ready, which is the default. */
   readonly wait?: boolean | undefined
+  /** Whether a stop is the first half of a restart, so that the cluster does not count as stopped. */
+  readonly restarts?: boolean
   readonly warn: (message: string) => void
 }
 
@@ -59,7 +61,7 @@ export async function actOnNodes(
 ): Promise<readonly NodeOutcome[]> {
   if (action === 'start') return start(state.dir, nodes, options)
   const outcomes = await Promise.all(nodes.map((node) => act(action, state, node, options, isAll)))
-  if (action === 'stop') {
+  if (action === 'stop' && options.restarts !== true) {
     await withDirectoryLock(state.dir, async () => {
       const now = await readState(state.dir)
       if (now !== undefined)

@@ -19,7 +19,7 @@ export function openGate(dir: string): void {
 
 /** Returns a function that tells a starting node whether the gate is still closed. It never closes again. */
 export function watchGate(dir: string): () => boolean {
-  let deadline = performance.now() + storedDeadline(dir) - Date.now()
+  let deadline = performance.now() + remainingGateMs(dir)
   return () => {
     if (performance.now() < deadline && existsSync(gatePath(dir))) return true
     deadline = -Infinity
@@ -27,9 +27,10 @@ export function watchGate(dir: string): () => boolean {
   }
 }
 
-function storedDeadline(dir: string): number {
+/** Returns the time until the gate opens by itself, which is not positive if it is open. */
+export function remainingGateMs(dir: string): number {
   try {
-    return Number(readFileSync(gatePath(dir), 'utf8'))
+    return Number(readFileSync(gatePath(dir), 'utf8')) - Date.now()
   } catch {
     return 0
   }

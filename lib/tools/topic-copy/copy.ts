@@ -48,6 +48,7 @@ export async function runCopy(job: CopyJob, partitioner: Partitioner, evidence: 
     const copiedAt = clock.monotonic()
     await verifyTarget(job, stored)
     warnAboutLosses(job, plan, stored, transfer)
+    fitRetention(job, plan, stored)
     stored.header.completeAt = plan.plannedAt
     await transactions.commit(stored)
     const verifyMs = clock.monotonic() - copiedAt
@@ -136,6 +137,7 @@ async function createTarget(
   const targets = partitionsOf(job.target, job.partitions).map(() => ({
     end: 0,
     verifiedEnd: 0,
+    bytes: 0,
     records: 0,
     digest: 0,
   }))
@@ -162,6 +164,16 @@ async function holdConfigs(
   await transactions.commit(stored)
   await setConfigs(job, heldConfigs(configs))
   await untilApplied(job, 'held')
+}
+
+/** Raises the `retention.bytes` that will be restored, if it would delete copied records of the largest partition. */
+function fitRetention(job: CopyJob, plan: CopyPlan, { header, targets }: StoredCopy): void {
+  const name = 'retention.bytes'
+  const limit = Number(header.savedConfigs[name] ?? configValue(plan.sourceConfigs, name))
+  const largest = targets.reduce((most, { bytes }) => Math.max(most, bytes), 0)
+  if (!header.isHeld || !(limit >= 0 && largest > limit)) return
+  header.savedConfigs = { ...header.savedConfigs, [name]: String(largest) }
+  job.onWarning(`"${job.target}" gets ${name}=${largest}, because a lower limit would delete copied records.`)
 }
 
 async function restoreConfigs(job: CopyJob, stored: StoredCopy, transactions: CopyTransactions): Promise<void> {

@@ -102,7 +102,7 @@ async function positionGroup(
   const inTarget = offsets.filter(({ topic }) => topic === job.target)
   // A group that has begun to read the target keeps its offsets, but needs one in every partition to skip nothing.
   const hasBegun = inTarget.some(({ metadata }) => metadata !== positionedByCopy)
-  const kept = new Set(hasBegun ? inTarget.map(({ partition }) => partition) : [])
+  const kept = new Map(hasBegun ? inTarget.map(({ partition, offset }) => [partition, offset]) : [])
   if (kept.size === job.partitions) return { group: groupId, state: 'kept' }
   if (hasMembers) {
     const failure = new Failure(exit.conflict, `cannot position group "${groupId}": it has members.`, {
@@ -123,7 +123,6 @@ async function positionGroup(
     })
     return { group: groupId, state: 'failed', failure }
   }
-  for (const { partition, offset } of inTarget) if (kept.has(partition)) start.offsets[partition] = offset
   const positions = start.offsets
     .map((offset, partition) => ({ topic: job.target, partition, offset, metadata: positionedByCopy }))
     .filter(({ partition }) => !kept.has(partition))
@@ -184,15 +183,15 @@ async function readUnread(
   return { fingerprints, partitions, isComplete }
 }
 
-/** Finds the start in the partitions other than `kept`, and counts the unread records that the target has deleted. */
-async function findStart(job: CopyJob, unread: Unread, ends: readonly Offset[], kept: ReadonlySet<number>) {
+/** Finds the start in each partition unless it is `kept`, and counts the unread records that the target has deleted. */
+async function findStart(job: CopyJob, unread: Unread, ends: readonly Offset[], kept: ReadonlyMap<number, Offset>) {
   const start = { offsets: [] as Offset[], unread: 0, repeated: 0, deleted: 0 }
   for (const range of await wholeRanges(job.cluster, partitionsOf(job.target, job.partitions), job.timeoutMs)) {
-    if (kept.has(range.partition)) continue
+    const own = kept.get(range.partition)
     const { records = 0, earliest = Infinity } = unread.partitions[range.partition] ?? {}
     const to = ends[range.partition] ?? range.to
-    const from = unread.isComplete ? await firstOffsetAt(job, { ...range, to }, earliest) : range.from
-    let offset = unread.isComplete ? undefined : from
+    const from = own ?? (unread.isComplete ? await firstOffsetAt(job, { ...range, to }, earliest) : range.from)
+    let offset = own ?? (unread.isComplete ? undefined : from)
     let [following, matching] = [0, 0]
     const visit = (record: RangeReader): boolean => {
       if (unread.fingerprints.mayHave(record.fingerprint())) {
@@ -202,12 +201,12 @@ async function findStart(job: CopyJob, unread: Unread, ends: readonly Offset[], 
       if (offset !== undefined) following++
       return true
     }
-    await visitRecords(job, { ...range, from, to }, visit)
+    await visitRecords(job, { ...range, from: Math.min(from, to), to }, visit)
     // Wrong matches can only raise one number, and compaction of the target can only lower it.
     const unreadHere = Math.min(matching, records)
     start.offsets[range.partition] = offset ?? to
     // Compaction does not advance the start of a log.
-    if (range.from > 0) start.deleted += records - unreadHere
+    if (range.from > 0 && own === undefined) start.deleted += records - unreadHere
     start.unread += unreadHere
     start.repeated += following - unreadHere
   }

@@ -40,6 +40,8 @@ export class RangeReader {
   abortedRecords = 0
   /** The number of offsets that were deleted before the reader reached them. */
   deletedOffsets = 0
+  /** The stored size of the batches that were opened, including the skipped ones. */
+  batchBytes = 0
   readonly #job: CopyJob
   readonly #fetchBytes: number
   /** The remaining batches of the last response, in reverse order. */
@@ -116,6 +118,7 @@ export class RangeReader {
     const batch = this.#batches.pop()
     if (batch === undefined) return false
     const { bytes, skipped } = batch
+    this.batchBytes += bytes.length
     if (skipped) {
       if (!recordBatch.isControl(bytes)) this.abortedRecords += recordBatch.recordCount(bytes)
       return true

@@ -38,6 +38,8 @@ export interface TargetProgress {
   /** The offset after the last record. */
   end: Offset
   verifiedEnd: Offset
+  /** The stored size of the batches below `verifiedEnd`. */
+  bytes: number
   /** The number of records from `verifiedEnd` on, and their digest as they were read from the source. */
   records: number
   digest: number

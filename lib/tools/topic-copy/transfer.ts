@@ -7,6 +7,7 @@ import { configValue } from './held-configs.ts'
 import type { CopyJob } from './job.ts'
 import { splitAtIncrease } from './key-order.ts'
 import { Merge } from './merge.ts'
+import { MovedKeys } from './moved-keys.ts'
 import { type KeyEvidence, keyHash, type Partitioner } from './partitioners.ts'
 import type { CopyPlan } from './plan.ts'
 import { offsetsIn, type RangeReader, stopIfInterrupted } from './range-reader.ts'
@@ -39,6 +40,9 @@ export class Transfer {
   #sourcePartitioner: Partitioner
   /** The number of records that are not in the source partition of their key. */
   #strays = 0
+  #moved: MovedKeys | undefined
+  /** The number of records that follow a record of their key with a later timestamp, from another partition. */
+  #reversed = 0
 
   constructor(job: CopyJob, plan: CopyPlan, stored: StoredCopy, transactions: CopyTransactions) {
     this.#job = job
@@ -57,12 +61,17 @@ export class Transfer {
     if (verdict === 'murmur2' || verdict === 'crc32') this.#sourcePartitioner = verdict
     if (grownWith.includes(this.#sourcePartitioner)) {
       const { older, newer } = await splitAtIncrease(this.#job, ranges, this.#sourcePartitioner)
+      this.#moved = new MovedKeys()
       await this.#copyRanges(older)
       // An increase explains these records, and their keys have kept their order.
       this.#strays = 0
       ranges = newer
     }
     await this.#copyRanges(ranges)
+    if (this.#reversed > 0)
+      this.#job.onWarning(
+        `the copy has put ${plural(this.#reversed, 'record')} after a record of the same key with a later timestamp, because the partitions of "${this.#job.source}" seem to have been increased. If a producer has chosen other partitions instead, those keys now end with an older value.`,
+      )
     if (this.#strays === 0) return
     const order =
       this.#plan.whole.length > mergedPartitions
@@ -109,7 +118,10 @@ export class Transfer {
     const { partitioner } = this.#stored.header
     const hash = keyHash(partitioner, key)
     const sourceHash = partitioner === this.#sourcePartitioner ? hash : keyHash(this.#sourcePartitioner, key)
-    if (sourceHash >= 0 && sourceHash % this.#plan.whole.length !== range.partition) this.#strays++
+    if (sourceHash >= 0 && sourceHash % this.#plan.whole.length !== range.partition) {
+      this.#strays++
+      this.#moved?.add(sourceHash, key, record.timestamp)
+    } else if (sourceHash >= 0 && this.#moved?.hasLater(sourceHash, key, record.timestamp) === true) this.#reversed++
     this.records++
     this.bytes += record.end - record.start
     return this.#batches.add(targetPartition(hash, range.partition, this.#job.partitions), record)

@@ -35,6 +35,7 @@ export async function verifyTarget(job: CopyJob, { header, targets }: StoredCopy
     if (digest !== expected.digest) throw mismatch(range, 'differs from the records of the source')
     header.verifiedRecords += records
     header.abortedRecords += reader.abortedRecords
+    expected.bytes += reader.batchBytes
     Object.assign(expected, { verifiedEnd: range.to, records: 0, digest: 0 })
   })
 }

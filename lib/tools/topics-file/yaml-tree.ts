@@ -38,25 +38,10 @@ export interface YamlEntry {
 }
 
 /** Returns the non-empty documents of a file, or no documents if the file has syntax errors. */
-export function parseYamlTree(text: string): YamlTree {
-  const { documents, mistakes } = readTree(text)
-  const lines = mistakes.length === 0 ? [] : text.split('\n')
-  // The parser's messages quote the text, which may be a password that the user has written by mistake.
-  const hidden = 'invalid syntax; write "password: { env: NAME }" or "password: { file: PATH }".'
-  return {
-    documents,
-    mistakes: mistakes.map((error) =>
-      /\bpassword["']?\s*:/i.test(lines[error.line - 1] ?? '') ? { ...error, text: hidden } : error,
-    ),
-  }
-}
-
-interface YamlTree {
+export function parseYamlTree(text: string): {
   readonly documents: readonly YamlValue[]
   readonly mistakes: readonly FileError[]
-}
-
-function readTree(text: string): YamlTree {
+} {
   const lines = new LineCounter()
   const lineAt = (offset: number): number => lines.linePos(offset).line
   const parsed = [...parseAllDocuments(text, { lineCounter: lines, schema: 'failsafe', uniqueKeys: false })]
@@ -74,7 +59,8 @@ function syntaxText({ code, message }: YAMLError): string {
   if (/quote/.test(message)) return 'a quoted string is not closed; add the closing quote.'
   if (['BAD_INDENT', 'BLOCK_AS_IMPLICIT_KEY', 'MISSING_CHAR', 'MULTILINE_IMPLICIT_KEY'].includes(code))
     return 'invalid syntax or indentation; write "name: value", indented like the surrounding lines.'
-  return `${message.split('\n')[0]?.replace(/ at line \d+.*/, '') ?? code}.`
+  // After a colon, the parser quotes the text, which may be a password that the user has written by mistake.
+  return `${message.split('\n')[0]?.replace(/ at line \d+.*|: .*/, '') ?? code}.`
 }
 
 class TreeReader {
@@ -107,8 +93,7 @@ class TreeReader {
   #convert(node: unknown, line: number): YamlValue {
     if (isAlias(node)) {
       const target = node.resolve(this.#document)
-      if (target === undefined)
-        this.#mistakes.push({ line, text: `*${node.source} has no anchor &${node.source} above.` })
+      if (target === undefined) this.#mistakes.push({ line, text: 'the alias after "*" has no anchor above.' })
       return this.read(target, line)
     }
     if (isScalar(node)) {

@@ -321,6 +321,25 @@ t.test('fewer partitions get a higher retention.bytes', async (t) => {
   t.strictSame(limits, [{ 'retention.bytes': '1500000' }, { 'retention.bytes': '1000000' }])
 })
 
+t.test('retention.bytes is raised to the size of the largest partition', async (t) => {
+  const records = numbered(0, 300).map((record) => ({ ...record, key: null, value: Buffer.alloc(10_000) }))
+  await source('uneven', records, { 'retention.bytes': '1100000' })
+  const raised = /retention.bytes=(\d{7}), because a lower limit/
+  const { code, report } = await copy('uneven uneven-2 -p 2 --partitioner crc32')
+  t.equal(code, 0)
+  t.strictSame(await ownConfigs('uneven-2'), { 'retention.bytes': raised.exec(report.warnings.join())?.[1] })
+})
+
+t.test('warns if the order of an increase contradicts the timestamps', async (t) => {
+  const timestamp = Date.now()
+  const late = numbered(0, 60).map((record) => ({ ...record, partition: 0, timestamp: timestamp + 1000 }))
+  await source('late-keys', [...numbered(0, 60).map((record) => ({ ...record, timestamp })), ...late])
+  assertMatch(t, await copy('late-keys late-keys-2 -p 2 --partitioner murmur2'), {
+    code: 0,
+    report: { warnings: [/records after a record of the same key with a later timestamp/] },
+  })
+})
+
 t.test('positions a share group', async (t) => {
   await source('queue')
   await commit('workers', readBelow('queue', 70), true)

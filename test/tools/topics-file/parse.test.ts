@@ -166,7 +166,7 @@ t.test('reports YAML syntax errors with their line numbers', async (t) => {
       '2: invalid syntax or indentation; write "name: value", indented like the surrounding lines.',
     ],
     ['topics:\n  a: { config: { x: "1 } }', '2: a quoted string is not closed; add the closing quote.'],
-    ['topics:\n  a: *b', '2: *b has no anchor &b above.'],
+    ['topics:\n  a: *b', '2: the alias after "*" has no anchor above.'],
     ['', '1: the file has no topics; begin with "topics:".'],
     ['kind: Kafka', '1: the file has no topics; begin with "topics:".'],
     ['- orders', '1: a topics file must be followed by key-value pairs, such as "topics:".'],

@@ -1,7 +1,7 @@
 /** `samsa restart` and `samsa node stop|restart`, which stop the nodes of a local cluster one at a time. */
 import type { Cluster } from '../../../client/cluster.ts'
 import { exit, Failure } from '../../common/failure.ts'
-import { actOnNodes, pausedFailure } from '../../local-chaos/node-actions.ts'
+import { type ActionOptions, actOnNodes, pausedFailure } from '../../local-chaos/node-actions.ts'
 import { checkAddresses } from '../../local-cluster/advertised-listeners.ts'
 import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { requireNode, requireState, toClusterEntry } from '../../local-cluster/cluster-state.ts'
@@ -13,6 +13,8 @@ import { currentVerdict } from '../cluster/safe-to-stop.ts'
 import { showPreview } from '../shared/dry-run.ts'
 import { print, printJson, say } from '../shared/output.ts'
 import type { NodeFlags, RestartFlags } from './flags.ts'
+
+type Restarting = Pick<ActionOptions, 'restarts'>
 
 const pollMs = 100
 const progressMs = 5000
@@ -77,7 +79,7 @@ async function restartNodes(ids: readonly number[], flags: NodeFlags, override: 
   if (started.length > 0) await act('start', started, flags)
   for (const id of started) report(`Node ${id} started.`)
   for (const id of restarted) {
-    await stopSafely(id, flags, override)
+    await stopSafely(id, { ...flags, restarts: true }, override)
     await act('start', [id], flags)
     report(`Node ${id} restarted.`)
   }
@@ -86,7 +88,7 @@ async function restartNodes(ids: readonly number[], flags: NodeFlags, override: 
 }
 
 /** Stops a node once that is safe. `override` tells the user how to stop it anyway. */
-async function stopSafely(id: number, flags: NodeFlags, override: string): Promise<void> {
+async function stopSafely(id: number, flags: NodeFlags & Restarting, override: string): Promise<void> {
   if (flags.force !== true) {
     const forced = `If an outage is acceptable, ${override}.`
     const { warnings } = await waitFor(currentVerdict, id, 'is not safe to stop', flags, forced)
@@ -95,10 +97,14 @@ async function stopSafely(id: number, flags: NodeFlags, override: string): Promi
   await act('stop', [id], flags)
 }
 
-async function act(action: 'start' | 'stop', ids: readonly number[], { dir, timeout }: RestartFlags): Promise<void> {
+async function act(
+  action: 'start' | 'stop',
+  ids: readonly number[],
+  { dir, timeout, restarts = false }: RestartFlags & Restarting,
+): Promise<void> {
   const state = await requireState(dir)
   const nodes = ids.map((id) => requireNode(state, id))
-  await actOnNodes(action, state, nodes, { timeout, warn: say })
+  await actOnNodes(action, state, nodes, { timeout, restarts, warn: say })
 }
 
 /** Repeats a check of a node until it finds no reason to wait. Throws Failure with `problem` at the timeout. */

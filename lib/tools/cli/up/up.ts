@@ -17,7 +17,7 @@ import {
 import { changedCluster, rejectCopyOverCluster } from './changed-cluster.ts'
 import { separateIfCopied } from './copied-cluster.ts'
 import { exit, Failure, usageFailure } from '../../common/failure.ts'
-import { closeGate, openGate } from '../../local-cluster/declaration-gate.ts'
+import { closeGate, openGate, remainingGateMs } from '../../local-cluster/declaration-gate.ts'
 import { folderIdentity } from '../../local-cluster/folder-identity.ts'
 import { writeGitignore } from '../../local-cluster/gitignore.ts'
 import { checkAddresses, withAdvertisedPorts } from '../../local-cluster/advertised-listeners.ts'
@@ -28,7 +28,7 @@ import { onOtherPorts } from '../../local-cluster/node-ports.ts'
 import { onInterrupt } from '../shared/interruption.ts'
 import { advertisedAddresses, rejectReservedKeys, validateConfigs } from '../../local-cluster/node-config.ts'
 import { duration } from '../../../common/quantities.ts'
-import { printJson } from '../shared/output.ts'
+import { printJson, say } from '../shared/output.ts'
 import { defaultPort, findFreePorts, tryListen } from '../../local-cluster/port-search.ts'
 import { findProcesses, waitForKilledNodes } from '../../local-cluster/processes.ts'
 import { killNodesOfDeletedFolder, rejectOrphans } from '../../local-cluster/orphans.ts'
@@ -102,6 +102,9 @@ async function finishStart(
   const exitCode = (await applyTopics?.(flags.dir, flags.timeout)) ?? exit.ok
   // After a failure, a waiting producer would create the rejected topic with the wrong partition count.
   if (applyTopics !== undefined && exitCode === exit.ok) openGate(dir)
+  const closedMs = remainingGateMs(dir)
+  if (closedMs > 0)
+    say(`Clients cannot create topics automatically for ${duration(closedMs)}, or until "samsa up --topics" succeeds.`)
   if (flags.json === true) printJson({ ...toClusterEntry(state), advertised: advertisedAddresses(state) })
   else
     await showCluster(
@@ -155,6 +158,7 @@ async function startDownNodes(dir: string, flags: UpFlags): Promise<Launch> {
     (start.isNew || state.nodes.every(({ wasReady }) => !wasReady))
   )
     closeGate(dir, 2 * flags.timeout * 1000)
+  else if (start.isNew) openGate(dir)
   return { ...start, state: await startNodes(await withAdvertisedPorts(await withHttpPorts(state, down), down), down) }
 }
 
