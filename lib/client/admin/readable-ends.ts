@@ -3,6 +3,7 @@
  * transaction markers, aborted records and compaction gaps follow it. Brokers do not report this offset, so the log is
  * scanned backward from its end, in growing windows, until a record is found.
  */
+import { inspectionRack } from '../../common/inspection.ts'
 import { errorName } from '../../common/errors.ts'
 import type { Millis, NodeId, Offset } from '../../common/ids.ts'
 import { addTo } from '../../common/lists.ts'
@@ -125,6 +126,7 @@ export class ReadableEnds {
           {
             maxBytes: partitionsPerFetch * partitionMaxBytes,
             isolation: 'readCommitted',
+            rackId: inspectionRack,
             timeoutMs: Math.max(1, budget.deadline - clock.monotonic()),
           },
         )

@@ -2,6 +2,7 @@
  * Reads short offset ranges of many partitions with few requests. Unlike a consumer, a scan neither waits for new
  * records nor fetches ahead, so it is suitable for looking at a few records of every partition.
  */
+import { inspectionRack } from '../../common/inspection.ts'
 import { errorName } from '../../common/errors.ts'
 import type { Millis, NodeId, Offset } from '../../common/ids.ts'
 import { addTo } from '../../common/lists.ts'
@@ -50,6 +51,7 @@ export async function scanRanges(
   scans: readonly Scan[],
   timeoutMs: Millis,
   isolation: Isolation = 'readCommitted',
+  rackId = '',
 ): Promise<ScanOutcome> {
   const open = new Set(
     scans.filter(({ from, to }) => from < to).map((scan) => ({ scan, offset: scan.from, fetchBytes: firstFetchBytes })),
@@ -68,7 +70,9 @@ export async function scanRanges(
         ),
       )
       const reads = await Promise.allSettled(
-        Array.from(byLeader, ([leader, led]) => scanLeader(cluster, leader, led, open, { timeoutMs, isolation })),
+        Array.from(byLeader, ([leader, led]) =>
+          scanLeader(cluster, leader, led, open, { timeoutMs, isolation, rackId }),
+        ),
       )
       for (const outcome of [...lookups, ...reads]) if (outcome.status === 'rejected') throw outcome.reason
     })
@@ -79,13 +83,21 @@ export async function scanRanges(
   return { failed: new Set(Array.from(open, ({ scan }) => scan)), error }
 }
 
+/** Like `scanRanges`, for a diagnosis. */
+export const inspectRanges: typeof scanRanges = (cluster, scans, timeoutMs, isolation) =>
+  scanRanges(cluster, scans, timeoutMs, isolation, inspectionRack)
+
 /** Advances the cursors of one leader, and removes them from `open` as they finish. */
 async function scanLeader(
   cluster: Cluster,
   leader: NodeId,
   cursors: readonly Cursor[],
   open: Set<Cursor>,
-  { timeoutMs, isolation }: { readonly timeoutMs: Millis; readonly isolation: Isolation },
+  {
+    timeoutMs,
+    isolation,
+    rackId,
+  }: { readonly timeoutMs: Millis; readonly isolation: Isolation; readonly rackId: string },
 ): Promise<void> {
   const { clock } = cluster.deps
   const connection = await cluster.broker(leader, 'spare')
@@ -105,6 +117,7 @@ async function scanLeader(
     const { partitions, isThrottled } = await fetchOnce(connection, fetches, {
       maxBytes: 2 * maxFetchBytes,
       isolation,
+      rackId,
       timeoutMs,
     })
     const isEmpty = partitions.every(({ records }) => records === null || records.length === 0)

@@ -1,4 +1,5 @@
 /** Looks up the timestamp of the first record at or after an offset, to compute lag in time. */
+import { inspectionRack } from '../../common/inspection.ts'
 import { Fetcher } from '../consumer/fetcher.ts'
 import { type NamedPartition, partitionKey } from '../topic-partition.ts'
 import type { Millis, Offset, Timestamp } from '../../common/ids.ts'
@@ -49,7 +50,7 @@ export class UnreadTimes {
     if (pending.size === 0) return
     if (this.#cache.size > maxCached) this.#cache.clear()
     const cluster = this.#connect()
-    const consumer = new Fetcher(cluster, { partitionMaxBytes: 1, maxBufferedBytes: 1 })
+    const consumer = new Fetcher(cluster, { partitionMaxBytes: 1, maxBufferedBytes: 1, rackId: inspectionRack })
     const limit = cluster.deps.clock.after(searchMs, () => consumer.close())
     try {
       consumer.assign(Array.from(pending.values(), ([first]) => first as RecordPosition))

@@ -19,6 +19,7 @@ interface FetchLimits {
   readonly maxBytes: number
   readonly isolation: Isolation
   readonly timeoutMs?: Millis
+  readonly rackId?: string
 }
 
 /** One partition of a Fetch response. */
@@ -28,12 +29,12 @@ export type PartitionResponse = NamedPartition & ResponseOf<typeof fetchApi>['re
 export async function fetchOnce(
   connection: Connection,
   fetches: readonly PartitionFetch[],
-  { maxBytes, isolation, ...timeout }: FetchLimits,
+  { maxBytes, isolation, rackId = '', ...timeout }: FetchLimits,
 ): Promise<{ readonly partitions: readonly PartitionResponse[]; readonly isThrottled: boolean }> {
   const topics = Array.from(groupByTopic(fetches), ([topic, partitions]) => ({ topic, partitions }))
   const { responses, throttleTimeMs } = await connection.request(
     fetchApi,
-    { maxWaitMs: 0, minBytes: 0, maxBytes, isolationLevel: isolationLevel(isolation), topics },
+    { maxWaitMs: 0, minBytes: 0, maxBytes, isolationLevel: isolationLevel(isolation), topics, rackId },
     { maxVersion: fetchByName, ...timeout },
   )
   return {

@@ -1,4 +1,5 @@
 /** Gathers what the cluster knows about the partitions, the coordinator and the clients of a group. */
+import { inspectionRack } from '../../common/inspection.ts'
 import { problemsOf } from '../../common/partition-problems.ts'
 import type { Problem } from '../../common/health/problem.ts'
 import type { PartitionFacts } from '../../common/health/facts.ts'
@@ -114,6 +115,7 @@ async function probe(
       const response = await fetchOnce(connection, fetches, {
         maxBytes: 1,
         isolation: 'readUncommitted',
+        rackId: inspectionRack,
         timeoutMs: optionalMs,
       })
       const error = errorName(response.partitions[0]?.errorCode ?? 0)

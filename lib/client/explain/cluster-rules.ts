@@ -6,6 +6,7 @@ import { problemsOf } from '../../common/partition-problems.ts'
 import { duration, plural } from '../../common/quantities.ts'
 import type { GroupLag } from '../admin/lag.ts'
 import { type NamedPartition, partitionKey } from '../topic-partition.ts'
+import type { ClientName } from './client-activity.ts'
 import type { ClusterEvidence, KnownPartition } from './cluster-observer.ts'
 import { findingOf, mostSevereFirst } from './diagnose-group.ts'
 import { type Cause, type Finding, formatClient, formatPartitions, type Remedy } from './finding.ts'
@@ -29,6 +30,8 @@ const symptoms: ReadonlySet<Cause> = new Set([
 
 /** A client retries within seconds, so an older rejection no longer blocks a group that has members. */
 const currentMs: Millis = 30_000
+/** Kafka Streams commits every 30 seconds, so only a longer pause shows that a rejection blocks a member. */
+const overdueMs: Millis = 35_000
 /** The APIs without which a member cannot make progress. */
 const memberApis =
   /^(Fetch|ListOffsets|Metadata|FindCoordinator|Offset(Commit|Fetch|ForLeaderEpoch)|(Join|Sync)Group|.*Heartbeat|Share.*)$/
@@ -172,16 +175,30 @@ function rejectedRequests(
   // Other applications on the host may have the same client id.
   const isOfMember = ({ api, resourceType, resourceName, count }: ClientRejection): boolean =>
     count > 1 && memberApis.test(api) && (resourceType === '' || (resourceType === 'topic' && topics.has(resourceName)))
-  const candidates = all.filter(({ reason }) => reasonOf(reason).isSymptom !== true)
-  const rejection = candidates.find(isOwn) ?? candidates.find(isOfMember)
+  const members = lag?.group.members ?? []
+  // A group that has members outlives a single mistake of another client.
+  const candidates = all.filter(
+    ({ reason, count }) => reasonOf(reason).isSymptom !== true && (count > 1 || members.length === 0),
+  )
+  const isSender = (member: ClientName | undefined, { clientId, host }: ClientRejection): boolean =>
+    member?.clientId === clientId && member.clientHost.replace('/', '') === host
+  // A client that cannot join has no partitions, even if a member has the same client id.
+  const hindersMember = (one: ClientRejection): boolean =>
+    (isOwn(one) || isOfMember(one)) &&
+    (one.reason === 'unsupportedVersion' || !/JoinGroup|Heartbeat/.test(one.api)) &&
+    members.some((member) => isSender(member, one))
+  const ofMember = candidates.find(hindersMember)
+  const rejection = ofMember ?? candidates.find(isOwn) ?? candidates.find(isOfMember)
   const hasBacklog = lag?.partitions.some((partition) => partition.lag !== 0) ?? true
   // A failed write or login can stop an application that also consumes.
   const other =
     hasBacklog && idleMs > currentMs ? candidates.find(({ resourceType }) => resourceType !== 'group') : undefined
   const shown = rejection ?? other
   if (shown === undefined) return undefined
-  const isBlocked =
-    rejection !== undefined && idleMs > rejection.firstAgoMs && (hasBacklog || lag?.group.members.length === 0)
+  const isOverdue = ofMember !== undefined && hasBacklog && idleMs > overdueMs
+  const isBlocked = rejection !== undefined && idleMs > rejection.firstAgoMs && (isOverdue || members.length === 0)
+  const isAlone = members.every((member) => isSender(member, shown))
+  const hindered = lag?.partitions.filter(({ member }) => isBlocked && isSender(member, shown)) ?? []
   return {
     cause: 'requests rejected',
     health: isBlocked ? 'unhealthy' : 'uncertain',
@@ -191,7 +208,7 @@ function rejectedRequests(
     ],
     observations: [observeRejection(shown)],
     remedies: [{ purpose: 'To see all rejected requests', command: 'samsa clients --rejected' }],
-    ...(rejection !== undefined && { explains: isBlocked ? 'all' : [] }),
+    ...((isBlocked || ofMember !== undefined) && { explains: isBlocked && isAlone ? 'all' : hindered }),
   }
 }
 
@@ -232,6 +249,6 @@ export function withClusterVerdicts(
     (cause === 'dead member' && closesConnections) ||
     (symptoms.has(cause) &&
       (explainsAll || (partitions.length > 0 && partitions.every((one) => explained.has(partitionKey(one))))))
-  const others = findings.filter((finding) => finding.cause !== 'none' && !isExplained(finding))
+  const others = findings.filter((finding) => !isExplained(finding))
   return [...verdicts.map(findingOf), ...others].sort(mostSevereFirst)
 }

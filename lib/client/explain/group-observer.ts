@@ -5,7 +5,7 @@ import { partitionOfKey } from '../../common/partition-of-key.ts'
 import { committedOffsets, unstablePartitions } from '../admin/group-offsets.ts'
 import { describeGroup } from '../admin/groups.ts'
 import { listQuotas } from '../admin/quotas.ts'
-import { scanRanges } from '../admin/scan-ranges.ts'
+import { inspectRanges } from '../admin/scan-ranges.ts'
 import { listThrottledClients } from '../admin/throttled-clients.ts'
 import { isOpenTransaction, listTransactions } from '../admin/transactions.ts'
 import type { Cluster } from '../cluster.ts'
@@ -121,7 +121,12 @@ export class GroupObserver {
       this.#log.add(batch)
       return true
     }
-    const { failed } = await scanRanges(this.#cluster, [{ ...range, from, visit }], this.#timeoutMs, 'readUncommitted')
+    const { failed } = await inspectRanges(
+      this.#cluster,
+      [{ ...range, from, visit }],
+      this.#timeoutMs,
+      'readUncommitted',
+    )
     return failed.size === 0
   }
 }

@@ -3,7 +3,7 @@ import type { Millis, NodeId, Offset, Timestamp } from '../../common/ids.ts'
 import { addTo } from '../../common/lists.ts'
 import { recordCount } from '../../common/record-batch.ts'
 import { earliestTimestamp, type Isolation, latestTimestamp, offsetsOfLeader } from '../admin/offsets.ts'
-import { type Scan, scanRanges } from '../admin/scan-ranges.ts'
+import { type Scan, inspectRanges } from '../admin/scan-ranges.ts'
 import type { Cluster } from '../cluster.ts'
 import { type ConsumedRecord, type FetchedBatch, streamBatch } from '../consumer/fetched-batches.ts'
 import { ClientError, ResponseError } from '../errors.ts'
@@ -143,7 +143,7 @@ async function findUnread(cluster: Cluster, drafts: readonly Draft[], { at, time
     })
     scans.set(scan, draft)
   }
-  const { failed } = await scanRanges(cluster, [...scans.keys()], timeoutMs)
+  const { failed } = await inspectRanges(cluster, [...scans.keys()], timeoutMs)
   for (const [scan, draft] of scans)
     if (failed.has(scan)) draft.unread = { offset: scan.from, timestamp: null, seenAt: at }
 }
@@ -205,7 +205,7 @@ async function findArrivals(cluster: Cluster, drafts: readonly Draft[], snapshot
         firstRecord(draft, offset, ({ timestamp }) => (draft.arrivals = { ...draft.arrivals, [offset]: timestamp })),
       ]
     })
-    await scanRanges(cluster, scans, snapshot.timeoutMs)
+    await inspectRanges(cluster, scans, snapshot.timeoutMs)
   }
 }
 
@@ -233,7 +233,7 @@ async function findUnusual(cluster: Cluster, drafts: readonly Draft[], { at, tim
     const scan = { topic, partition, from: Math.max(start ?? 0, position - size), to: lastStable ?? position, visit }
     return { draft, before, next, scan }
   })
-  await scanRanges(
+  await inspectRanges(
     cluster,
     samples.map(({ scan }) => scan),
     timeoutMs,

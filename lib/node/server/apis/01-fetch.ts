@@ -10,6 +10,7 @@
  * v13: topics are identified by id.
  * v16: NOT_LEADER_OR_FOLLOWER includes the new leader (KIP-951).
  */
+import { inspectionRack } from '../../../common/inspection.ts'
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import type { TopicId } from '../../../common/ids.ts'
 import type { FetchPartition, FetchResult } from '../../broker/types.ts'
@@ -80,7 +81,7 @@ export function fetchApi(services: Services): ApiHandler {
           ? planFetch(scope.partitions, quorum.image, context)
           : planOf(scope.partitions, context)
       if (plan.partitions.length === 0) return merge(scope, plan, [], new LeaderHints(services), context)
-      if (context.client !== undefined)
+      if (context.client !== undefined && request.rackId !== inspectionRack)
         for (const topicId of plan.topicIds) services.topicUse.record(context.client, topicId, 'read')
       const pending = broker.fetch(
         {

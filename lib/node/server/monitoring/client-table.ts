@@ -129,14 +129,22 @@ export class ClientTable {
   /** Records a rejected request. */
   reject({ rejections }: ClientEntry, rejected: RejectedRequest): void {
     const { reason, api = '', resourceType = '' } = rejected
-    const [name, detail] = [rejected.resourceName, rejected.detail].map((text = '') => text.slice(0, maxTextLength))
+    const [name, detail] = [shortCopy(rejected.resourceName ?? ''), shortCopy(rejected.detail ?? '')]
     const now = this.#clock.monotonic()
     const index = rejections.findIndex(
       (known) => known.reason === reason && known.api === api && known.resourceName === name && known.detail === detail,
     )
     const [known] = index < 0 ? [] : rejections.splice(index, 1)
-    const texts = { resourceName: shortCopy(name ?? ''), detail: shortCopy(detail ?? '') }
-    const counted = known ?? { reason, api, resourceType, ...texts, count: 0, firstAt: now, lastAt: now }
+    const counted = known ?? {
+      reason,
+      api,
+      resourceType,
+      resourceName: name,
+      detail,
+      count: 0,
+      firstAt: now,
+      lastAt: now,
+    }
     counted.count++
     counted.lastAt = now
     if (rejections.push(counted) > maxRejections) rejections.shift()
@@ -213,7 +221,9 @@ function keyOf({ host, principal = anonymous }: ClientSource, clientId: string |
   return JSON.stringify([host, principal, clientId?.slice(0, maxTextLength) ?? ''])
 }
 
-/** Truncates a client's text. A slice alone would keep the whole string in memory. */
+/** Truncates a client's text, and escapes what could forge a line. A slice would keep the whole string in memory. */
 function shortCopy(text: string): string {
-  return text === '' ? text : Buffer.from(text.slice(0, maxTextLength), 'utf16le').toString('utf16le')
+  if (text === '') return text
+  const escaped = text.slice(0, maxTextLength).replace(/[\p{Cc}\p{Cf}\u2028\u2029]/gu, (one) => encodeURIComponent(one))
+  return Buffer.from(escaped.slice(0, maxTextLength), 'utf16le').toString('utf16le')
 }

@@ -1,5 +1,4 @@
 /** The last writers and readers of each topic on a broker. Unlike the client table, it evicts no topic. */
-import { toolClientIds } from '../../../common/client-faults.ts'
 import type { Clock } from '../../../common/deps.ts'
 import type { Millis, TopicId } from '../../../common/ids.ts'
 import type { MetadataDelta, MetadataImage } from '../../metadata/image.ts'
@@ -45,10 +44,10 @@ export class TopicUse {
     return this.#topics.get(topicId)
   }
 
-  /** Records that a client has written to a topic, or has asked for its records. Diagnoses do not count. */
+  /** Records that a client has written to a topic, or has asked for its records. */
   record(client: ClientEntry, topicId: TopicId, kind: 'written' | 'read'): void {
     const users = this.#topics.get(topicId)?.[kind]
-    if (users === undefined || client.clientId === toolClientIds.control) return
+    if (users === undefined) return
     const own = client[kind]
     if (!own.includes(topicId) && own.push(topicId) > maxTopicsPerClient) own.shift()
     const { clientId, host, principal, seenAt: at } = client

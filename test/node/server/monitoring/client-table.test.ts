@@ -44,3 +44,7 @@ t.test('one connection adds only a few clients', async (t) => {
   for (let id = 0; id < 10_000; id++) table.seen(source, `invented-${id}`)
   t.equal(table.all().length, 8)
 })
+
+t.test('a client id cannot forge a line', async (t) => {
+  t.equal(visit(new ClientTable(clock), '10.0.0.1', 'é\nb\u202e').clientId, 'é%0Ab%E2%80%AE')
+})

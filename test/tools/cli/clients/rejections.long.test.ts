@@ -22,6 +22,7 @@ const cluster = await createCluster({
     compacted: { config: { 'cleanup.policy': 'compact' } },
     forbidden: {},
     working: {},
+    joined: {},
     'denied-topic': {},
     'denied-groups': {},
   },
@@ -114,6 +115,16 @@ t.test('each rejection is listed with its remedy, and no working group is blamed
   }
 })
 
+t.test('a client that cannot join neither blocks a group, nor hides its other findings', async (t) => {
+  const others = startGroups(cluster.bootstrap, 'joined')
+  t.teardown(() => others.stop())
+  await others.progress()
+  for (let times = 0; times < 3; times++) await send(join('joined-classic'))
+  const { health, findings } = JSON.parse(await output('explain group joined-classic --json --timeout 2m'))
+  assertMatch(t, [health, findings[0].cause], ['uncertain', 'requests rejected'])
+  t.ok(findings.length > 1)
+})
+
 t.test('repeated rejections are a warning that changes no exit code', async (t) => {
   const status = await until('the warning', async () => {
     await send(requests.MESSAGE_TOO_LARGE)
@@ -154,9 +165,12 @@ t.test('topics name their last users, and a used topic is never unused', async (
   ])
   assertMatch(t, await run('topic list --unused 1d'), { code: 6, stdout: '', stderr: /have observed only the last/ })
   await output('topic create idle')
+  await output('produce idle', 'x\n')
+  await output('group reset abandoned --topic idle --to earliest --execute')
   const unused = await until('an unused topic', async () => {
     const startedAt = performance.now()
     await output('consume plain --exit-at-end')
+    for (const command of ['group describe', 'explain group']) await output(`${command} abandoned`)
     await output('produce small', 'x\n')
     const { stdout } = await run('topic list --unused 5s')
     return performance.now() - startedAt < 5000 && stdout.includes('idle') && stdout
