@@ -130,7 +130,7 @@ t.test('status tracks three nodes through kill, start, pause, resume, stop, down
       .flatMap((line) => line.split('\t')[0] ?? [])
   t.strictSame(
     (await complete('chaos', 'kill')).filter((word) => word !== ''),
-    ['1', '2', '3', 'controller', 'random', 'leader:', 'coordinator:', 'all'],
+    ['1', '2', '3', 'controller', 'random', 'leader:', 'coordinator:', 'rack:', 'all'],
   )
   t.strictSame((await complete('chaos', 'clients')).filter(Boolean), ['slow', 'silence', 'refuse', 'error'])
   t.strictSame(
