@@ -1,6 +1,7 @@
 /** Describes ACL denials: which operation was denied on which resource, and the command that grants it. */
 import type { AclOperation } from '../common/acls.ts'
 import type { ErrorName } from '../common/errors.ts'
+import { shellWord } from '../common/shell-word.ts'
 import type { Subject } from './subject.ts'
 
 /** The description of an ACL denial on a known resource. */
@@ -52,8 +53,8 @@ export function describeDenial(error: ErrorName, about: Subject): AclDenial | un
 /** Inserts the user's name into a message or command from `describeDenial`. */
 export function withUser(text: string, user: string): string {
   return text
-    .replace(/\bthis user may not\b/i, `user "${user}" may not`)
-    .replace(/\ballow USER to\b/g, `allow ${quoted(user)} to`)
+    .replace(/\bthis user may not\b/i, () => `user "${user}" may not`)
+    .replace(/\ballow USER to\b/g, () => `allow ${quoted(user)} to`)
 }
 
 /** Converts an operation to its command-line form: `describeConfigs` becomes `describe-configs`. */
@@ -66,7 +67,8 @@ function wildcardRandomSuffix(id: string): string {
   return id.replace(/-([\w-]{22}|[0-9a-f]{8}-[0-9a-f-]{27})$/, '-*')
 }
 
-/** Quotes a word for the shell if necessary. */
+/** Quotes a word for the shell if necessary. Another client may have chosen it, so the shell must expand nothing. */
 function quoted(word: string): string {
-  return /^[\w.:@%+,/-]+$/.test(word) ? word : `"${word}"`
+  const safe = shellWord(word)
+  return safe === word || /[$`"\\!]/.test(word) ? safe : `"${word}"`
 }

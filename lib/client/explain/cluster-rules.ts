@@ -4,7 +4,7 @@ import type { Problem } from '../../common/health/problem.ts'
 import type { Millis } from '../../common/ids.ts'
 import { problemsOf } from '../../common/partition-problems.ts'
 import { duration, plural } from '../../common/quantities.ts'
-import type { GroupLag } from '../admin/lag.ts'
+import type { GroupLag, PartitionLag } from '../admin/lag.ts'
 import { type NamedPartition, partitionKey } from '../topic-partition.ts'
 import type { ClientName } from './client-activity.ts'
 import type { ClusterEvidence, KnownPartition } from './cluster-observer.ts'
@@ -56,6 +56,10 @@ export function clusterVerdicts(
     rejectedRequests(name, rejections, lag, idleMs),
   ].flatMap((verdict) => verdict ?? [])
 }
+
+/** Without a committed offset, the lag is unknown, and any record may be unread. */
+const hasUnread = ({ lag, start, end }: PartitionLag): boolean =>
+  lag === null ? end === null || end !== start : lag > 0
 
 const isBelowMinimum = (partition: KnownPartition): boolean =>
   partition.leader >= 0 && problemsOf(partition, partition.minInsyncReplicas).underMinIsr
@@ -138,7 +142,7 @@ function unreadableRecords(
     unreadable.length > 0
       ? unreadable
       : (lag?.partitions ?? []).filter(
-          ({ topic, lag: unread }) => unread !== 0 && failed.some(({ resourceName }) => resourceName === topic),
+          (partition) => hasUnread(partition) && failed.some(({ resourceName }) => resourceName === partition.topic),
         )
   const [first] = partitions
   if (first === undefined) return undefined
@@ -189,7 +193,7 @@ function rejectedRequests(
     members.some((member) => isSender(member, one))
   const ofMember = candidates.find(hindersMember)
   const rejection = ofMember ?? candidates.find(isOwn) ?? candidates.find(isOfMember)
-  const hasBacklog = lag?.partitions.some((partition) => partition.lag !== 0) ?? true
+  const hasBacklog = lag?.partitions.some(hasUnread) ?? true
   // A failed write or login can stop an application that also consumes.
   const other =
     hasBacklog && idleMs > currentMs ? candidates.find(({ resourceType }) => resourceType !== 'group') : undefined

@@ -1,5 +1,6 @@
 /** A listener for clients. Closes connections that are idle for `connections.max.idle.ms`. */
 import { canonicalHost } from '../../authorizer/host.ts'
+import { wrongPassword } from '../security/sasl/scram.ts'
 import type { ClientTable } from '../monitoring/client-table.ts'
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
 import { assert } from '../../../common/assert.ts'
@@ -111,7 +112,9 @@ export class Listener {
     this.#sasl = sasl && {
       ...sasl,
       refused: (connection, mechanism, user, why) => {
-        const detail = [user === undefined ? [] : `user "${user.slice(0, 100)}"`, mechanism.slice(0, 20) || [], why]
+        // A name that is not known to exist may be a password in the wrong field.
+        const isKnown = user !== undefined && why === wrongPassword
+        const detail = [isKnown ? `user "${user.slice(0, 100)}"` : [], mechanism.slice(0, 20) || [], why]
           .flat()
           .join(', ')
         this.#deps.clients?.rejectConnection(connection, { reason: 'failedLogin', detail })

@@ -167,7 +167,7 @@ function progress({ lag, lagMs, partitions }: Group): string {
   const reason = partitions.find((partition) => partition.reason !== null)?.reason ?? null
   if (lag === null)
     return reason === null ? 'The group has not committed any offsets yet.' : `The lag is unknown: ${reason}.`
-  if (lag === 0) return 'The group has consumed all records.'
+  if (lag === 0) return 'The group has consumed all available records.'
   return `The group is up to ${plural(lag, 'record')} behind${lagMs === null ? '' : `, and the oldest unread record is ${duration(lagMs)} old`}.`
 }
 

@@ -1,4 +1,5 @@
 /** Crosses the reasons for a rejection with `clients`, `status`, and the diagnoses of groups with that client id. */
+import { execFileSync } from 'node:child_process'
 import t from 'tap'
 import { rejectionReasons } from '../../../../lib/common/client-rejections.ts'
 import { encodeRequest } from '../../../../lib/protocol/frames.ts'
@@ -125,6 +126,15 @@ t.test('a client that cannot join neither blocks a group, nor hides its other fi
   t.ok(findings.length > 1)
 })
 
+t.test('a shell expands nothing in a remedy', async (t) => {
+  const name = `x$(echo y)\`echo z\`'"`
+  for (const rule of ['allow ANONYMOUS to all', 'deny ANONYMOUS to read']) await output(`acl ${rule} group x*`)
+  await send(join(name))
+  const { clients } = JSON.parse(await output('clients --rejected --json'))
+  const { remedy } = clients.flatMap(({ rejections }) => rejections).find(({ remedy }) => remedy.includes('echo'))
+  t.equal(execFileSync('sh', ['-c', `printf %s ${remedy.split(' group ')[1]}`], { encoding: 'utf8' }), name)
+})
+
 t.test('repeated rejections are a warning that changes no exit code', async (t) => {
   const status = await until('the warning', async () => {
     await send(requests.MESSAGE_TOO_LARGE)
@@ -166,7 +176,7 @@ t.test('topics name their last users, and a used topic is never unused', async (
   assertMatch(t, await run('topic list --unused 1d'), { code: 6, stdout: '', stderr: /have observed only the last/ })
   await output('topic create idle')
   await output('produce idle', 'x\n')
-  await output('group reset abandoned --topic idle --to earliest --execute')
+  await output('group reset abandoned --topic idle --to-earliest --execute')
   const unused = await until('an unused topic', async () => {
     const startedAt = performance.now()
     await output('consume plain --exit-at-end')

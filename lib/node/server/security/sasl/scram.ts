@@ -9,6 +9,9 @@ import {
 import type { FindCredential, FoundCredential } from './credentials.ts'
 import { rejected, type SaslExchange } from './exchange.ts'
 
+/** The reason for the failed login of a user that exists. */
+export const wrongPassword = 'wrong password'
+
 /** The state against which the client's final message is verified. */
 interface Challenge {
   readonly user: string
@@ -49,6 +52,6 @@ function finish(
     serverKey: Buffer.from(credential.serverKey, 'base64'),
   }
   const serverFinal = serverFinalMessage(mechanism, keys, clientFirst, serverFirst, clientFinal)
-  if (serverFinal === undefined || !exists) return rejected(user, exists ? 'wrong password' : 'unknown user')
+  if (serverFinal === undefined || !exists) return rejected(user, exists ? wrongPassword : 'unknown user')
   return { kind: 'done', message: Buffer.from(serverFinal), user }
 }
