@@ -1,7 +1,9 @@
 /** Writes the HTML page and the JUnit XML of a verdict. */
 import { readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
+import { assert } from '../../../common/assert.ts'
 import { createDirectory, writeDurably } from '../../../platform/durable-files.ts'
+import { findInstalledFile } from '../../../platform/installation.ts'
 import { parseEvent } from '../../chaos/core/events.ts'
 import type { Verdict } from '../../chaos/core/history-checker.ts'
 import { reportHtml, reportJunit } from '../../chaos/report/markup.ts'
@@ -11,8 +13,6 @@ import { writeFailure } from '../../common/failure.ts'
 import { eachLine } from '../../local-chaos/history-file.ts'
 import type { ReportFileFlags } from './report-flags.ts'
 import type { VerdictPlace } from './verdict-text.ts'
-
-const assets = new URL('../page/', import.meta.url)
 
 async function write(path: string, text: string): Promise<void> {
   try {
@@ -38,7 +38,11 @@ export async function reserveReports({ report, junit }: ReportFileFlags): Promis
 export async function writeReports(report: Report, page: string | undefined, junit: string | undefined): Promise<void> {
   if (junit !== undefined) await write(junit, reportJunit(report))
   if (page === undefined) return
-  const read = (name: string): Promise<string> => readFile(new URL(name, assets), 'utf8')
+  const read = (name: string): Promise<string> => {
+    const path = findInstalledFile(`dist/page/${name}`)
+    assert(path !== undefined, 'the installation has the files of the report')
+    return readFile(path, 'utf8')
+  }
   await write(page, reportHtml(report, { script: await read('report.js'), styles: await read('report.css') }))
 }
 

@@ -86,7 +86,7 @@ t.test('a node that is rolled back or wiped restarts, and no record is lost', as
 
 t.test('a chaos run with wipe and rollback faults passes, and deletes its backups', async (t) => {
   const { stdout } = await run('chaos run --faults wipe,rollback --seconds 12 --seed 1 --rate 200 --recovery 60 --json')
-  assertMatch(t, JSON.parse(stdout), { passed: true, missedFaults: 0 })
+  assertMatch(t, JSON.parse(stdout), { passed: true, missedFaults: 0, failures: undefined })
   t.strictSame(
     [1, 2, 3].filter((id) => existsSync(join(dir, 'chaos', 'run-backups', `node-${id}`))),
     [],
