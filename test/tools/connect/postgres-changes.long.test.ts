@@ -260,6 +260,9 @@ t.test('looks up, skips or reports column values that logical replication omits 
     'publication.autocreate.mode': 'filtered',
   })
   await task.has(8)
+  // A change that overlaps the snapshot gets all its values, so the test waits for a change that follows it.
+  await run('insert into far.long (id) values (3)')
+  await task.until('the first change', () => task.records.some((record) => payload(record)?.['op'] === 'c'))
   const sold = task.records.filter(({ topic }) => topic === 'shop.far.sales').length
   await run(
     'update far.long set n = 2 where id = 1',
@@ -286,7 +289,7 @@ t.test('looks up, skips or reports column values that logical replication omits 
     prices: Array<string>(2000).fill('1.50'),
   }
   const placeholder = '__debezium_unavailable_value'
-  t.strictSame(changes('long'), [
+  t.strictSame(changes('long').slice(1), [
     [{ id: 1 }, 'u', { id: 1, n: 2, ...whole, text: placeholder, raw: Buffer.from(placeholder) }],
     [{ id: 2 }, 'd', null],
     [{ id: 2 }, null, null],
