@@ -13,7 +13,7 @@ import type { Finding } from './finding.ts'
 import type { GroupEvidence } from './group-evidence.ts'
 import { GroupObserver } from './group-observer.ts'
 import { nextProgress, rateFindings, rateGroup, type Rating } from './group-status.ts'
-import { refusalVerdict } from './rules/waiting.ts'
+import { deniesGroup, refusalVerdict } from './rules/waiting.ts'
 import { diagnoseShareGroup } from './share-group.ts'
 
 /** The longest time for which a group is watched. It exceeds the commit interval of Kafka Streams, 30 seconds. */
@@ -41,7 +41,7 @@ export async function explainGroup(
   let findings: readonly Finding[]
   let idleMs = Infinity
   if (lag.group.type === 'share') {
-    findings = [...deniedMembers(cluster, groupId, known), ...diagnoseShareGroup(lag)]
+    findings = [...deniedMembers(cluster, lag, known), ...diagnoseShareGroup(lag)]
     if (lag.partitions.some(({ activity }) => (activity?.slowestAcceptedMs ?? -1) >= 0)) idleMs = 0
   } else {
     // Watching cannot change a cause that the cluster already knows.
@@ -73,9 +73,11 @@ function idleMsOf(evidence: GroupEvidence): Millis {
 }
 
 /** Returns the finding for a share group whose members an ACL has just denied. */
-function deniedMembers(cluster: Cluster, groupId: string, { clients }: ClusterEvidence): readonly Finding[] {
+function deniedMembers(cluster: Cluster, lag: GroupLag, { clients }: ClusterEvidence): readonly Finding[] {
+  const { groupId } = lag.group
+  const topics = new Set(lag.partitions.map(({ topic }) => topic))
   const now = cluster.deps.clock.now()
-  const refusal = clients?.refusals.find(({ at, operation }) => now - at < recentDenialMs && operation !== 'write')
+  const refusal = clients?.refusals.find((one) => now - one.at < recentDenialMs && deniesGroup(one, groupId, topics))
   const verdict = refusalVerdict(`A client of ${groupId}`, now, refusal)
   return verdict === undefined ? [] : [findingOf(verdict)]
 }

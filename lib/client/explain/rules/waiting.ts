@@ -136,14 +136,17 @@ export const noLeader: Rule = ({ partitions }) => {
 export const notAllowed: Rule = ({ name, at, clients, partitions, missingTopics }) => {
   const topics = new Set([...partitions.map(({ topic }) => topic), ...missingTopics])
   const committed = Math.max(0, ...partitions.map(({ commits }) => commits.at(-1)?.at ?? 0))
-  const refusal = clients?.refusals.find(
-    ({ resourceType, resourceName, at: refusedAt }) =>
-      refusedAt > committed && (resourceType === 'topic' ? topics.has(resourceName) : resourceName === name),
-  )
+  const refusal = clients?.refusals.find((denial) => denial.at > committed && deniesGroup(denial, name, topics))
   const verdict = refusalVerdict(`A client of ${name}`, at, refusal)
   const isAffected = ({ topic }: NamedPartition): boolean =>
     refusal?.resourceType !== 'topic' || topic === refusal.resourceName
   return verdict === undefined ? undefined : { ...verdict, partitions: partitions.filter(isAffected) }
+}
+
+/** Whether a denial keeps a group from consuming. Other applications may have the client id of its members. */
+export function deniesGroup(denial: DeniedRequest, name: string, topics: ReadonlySet<string>): boolean {
+  const { operation, resourceType, resourceName } = denial
+  return operation !== 'write' && (resourceType === 'topic' ? topics.has(resourceName) : resourceName === name)
 }
 
 const errors: Readonly<Record<string, ErrorName>> = {

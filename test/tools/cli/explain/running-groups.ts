@@ -6,8 +6,16 @@ import { until } from '../../../support/waiting.ts'
 
 export const groupKinds = ['classic', 'consumer', 'share'] as const
 
-/** The causes that blame an application for having stopped. */
-const stoppedCauses = ['dead member', 'handler stuck', 'no members', 'member does not commit', 'partition not fetched']
+/** The causes that call an application stopped or blocked. */
+const stoppedCauses = [
+  'not allowed',
+  'requests rejected',
+  'dead member',
+  'handler stuck',
+  'no members',
+  'member does not commit',
+  'partition not fetched',
+]
 
 /** The groups are called TOPIC-KIND, and all clients have the topic's name as their id. */
 export function startGroups(bootstrap: string, topic: string) {
