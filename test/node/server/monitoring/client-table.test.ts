@@ -24,14 +24,14 @@ t.test('100,000 long ids with rejections cost less than 10 MB, and hide no real 
   visit(table, '10.0.0.1', 'real-connected', { staysOpen: true })
   visit(table, '10.0.0.1', 'real-busy', { requests: 30 })
   visit(table, '10.0.0.2', 'real-once')
-  await collectGarbage()
+  collectGarbage()
   const before = process.memoryUsage().heapUsed
   for (let id = 0; id < 100_000; id++) {
     const entry = visit(table, '10.0.0.1', `${id}`.padEnd(1000, 'é€'))
     for (let kind = 0; kind < (id > 97_000 ? 8 : 1); kind++)
       table.reject(entry, { reason: 'TOPIC_AUTHORIZATION_FAILED', resourceName: `${id}-${kind}`.padEnd(249, 'x') })
   }
-  await collectGarbage()
+  collectGarbage()
   const bytes = process.memoryUsage().heapUsed - before
   t.ok(bytes < 10_000_000, `${bytes} bytes`)
   t.strictSame(realIds(table), ['real-connected', 'real-busy', 'real-once'])
