@@ -76,6 +76,5 @@ t.test("accepts the flags of Kafka's tools", async (t) => {
 
 t.test('points to the command that was meant', async (t) => {
   for (const line of ['health', 'cluster health']) assertMatch(t, await run(line), { code: 2, stderr: /samsa status/ })
-  for (const line of ['restart 2', 'stop 2', 'node stop 2'])
-    assertMatch(t, await run(line), { code: 2, stderr: /chaos stop/ })
+  for (const line of ['restart 2', 'stop 2']) assertMatch(t, await run(line), { code: 2, stderr: /node stop/ })
 })

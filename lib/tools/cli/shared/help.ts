@@ -11,8 +11,8 @@ export interface HelpSection {
   readonly isOnFrontPage?: true
 }
 
-/** The heading of the commands that work and are in the reference, but that neither help nor completion offers. */
-export const hiddenHeading = 'Hidden'
+/** The heading of the commands that neither the help on a terminal nor completion offers. */
+export const hiddenHeading = 'Other commands'
 
 const maxWidth = 120
 /** On a narrow terminal, the description of a long term starts on the next line. */
@@ -29,9 +29,15 @@ export class CliHelp extends Help {
   override helpWidth = helpWidth()
   override minWidthToWrap = 20
   override showGlobalOptions = false
+  protected isPiped = false
+
+  override prepareContext({ error }: { readonly error?: boolean }): void {
+    // Help is printed to stderr, with `error` set, if the command line has no command.
+    this.isPiped = error !== true && !process.stdout.isTTY
+  }
 
   override visibleCommands(command: Command): Command[] {
-    return super.visibleCommands(command).filter((child) => child.helpGroup() !== `${hiddenHeading}:`)
+    return super.visibleCommands(command).filter((child) => this.isPiped || child.helpGroup() !== `${hiddenHeading}:`)
   }
 
   /** Omits the arguments of top-level commands, to leave room for their descriptions. */
@@ -54,7 +60,7 @@ export class CliHelp extends Help {
 /** Formats the help of the root command. */
 export class ProgramHelp extends CliHelp {
   readonly #sections: readonly HelpSection[]
-  #listsAll: boolean
+  readonly #listsAll: boolean
 
   constructor(sections: readonly HelpSection[], listsAll: boolean) {
     super()
@@ -62,13 +68,8 @@ export class ProgramHelp extends CliHelp {
     this.#listsAll = listsAll
   }
 
-  override prepareContext({ error }: { readonly error?: boolean }): void {
-    // Help is printed to stderr, with `error` set, if the command line has no command.
-    this.#listsAll ||= error !== true && !process.stdout.isTTY
-  }
-
   override formatHelp(program: Command, helper: Help): string {
-    return this.#listsAll
+    return this.#listsAll || this.isPiped
       ? `${super.formatHelp(program, helper)}\n${paragraph(exitCodeHelp)}\n`
       : this.#frontPage(program)
   }

@@ -46,6 +46,6 @@ t.test('the help of chaos lists every command, and the common ones first', async
   const names = [...stdout.matchAll(/^ {2}([a-z][a-z-]*)/gm)].map(([, name]) => name)
   t.strictSame(
     { first: names.slice(0, 5), count: names.length },
-    { first: ['kill', 'start', 'heal', 'run', 'app'], count: 24 },
+    { first: ['kill', 'heal', 'run', 'app', 'pause'], count: 24 },
   )
 })

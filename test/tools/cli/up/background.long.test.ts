@@ -407,7 +407,7 @@ t.test('every command has a description, examples and exit codes in its help', a
   const names = whole.commands.map((command) => command.name()).filter((name) => name !== 'complete')
   const help = whole.helpInformation()
   const unlisted = names.filter((name) => !new RegExp(`^ {2}${name}\\b`, 'm').test(help))
-  t.strictSame(unlisted, ['http', 'fixture', 'lag', 'log'], 'the help lists each other command on its own line')
+  t.strictSame(unlisted, [], 'the help lists each command on its own line')
   const page = await readFile('docs/reference/commands.md', 'utf8')
   t.strictSame(page.match(/(?<=^## samsa )\w+/gm), names, 'the reference describes all commands')
 })
