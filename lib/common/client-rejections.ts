@@ -5,7 +5,7 @@ import { plural } from './quantities.ts'
 interface Reason {
   readonly text: string
   readonly remedy: string
-  /** Whether the cause is a problem of the cluster, which `samsa status` reports by itself. */
+  /** Whether the cause is a problem of the cluster, which `samsa status` already reports. */
   readonly isSymptom?: true
 }
 
@@ -35,8 +35,8 @@ export const rejectionReasons = {
     text: 'the TLS handshake failed',
     remedy: "Check the client's security.protocol, truststore and certificate.",
   },
-  failedLogin: {
-    text: 'the login failed',
+  failedAuthentication: {
+    text: 'the authentication failed',
     remedy: "Check the client's security.protocol, sasl.mechanism, user and password.",
   },
   connectionLimit: { text: 'a limit on connections was reached', remedy: 'Reuse connections, or raise the limit.' },
@@ -75,7 +75,7 @@ export const rejectionReasons = {
     remedy: 'Lower it, or raise transaction.max.timeout.ms on the brokers.',
   },
   INCONSISTENT_GROUP_PROTOCOL: {
-    text: 'its assignor or its type of group differs from that of the other members',
+    text: 'the other members have another assignor or another type of group',
     remedy: 'Give all members a common partition.assignment.strategy, or use another group id.',
   },
   UNSUPPORTED_ASSIGNOR: {
@@ -118,7 +118,7 @@ export const rejectionReasons = {
 /** The name of a reason. */
 export type RejectionReason = keyof typeof rejectionReasons
 
-/** Returns whether a name, such as that of an error, is a reason. */
+/** Returns whether a name, such as an error name, is a reason. */
 export function isRejectionReason(name: string): name is RejectionReason {
   return Object.hasOwn(rejectionReasons, name)
 }

@@ -194,7 +194,7 @@ function rejectedRequests(
   const ofMember = candidates.find(hindersMember)
   const rejection = ofMember ?? candidates.find(isOwn) ?? candidates.find(isOfMember)
   const hasBacklog = lag?.partitions.some(hasUnread) ?? true
-  // A failed write or login can stop an application that also consumes.
+  // A failed write or authentication can stop an application that also consumes.
   const other =
     hasBacklog && idleMs > currentMs ? candidates.find(({ resourceType }) => resourceType !== 'group') : undefined
   const shown = rejection ?? other

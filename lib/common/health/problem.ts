@@ -17,7 +17,7 @@ export interface Problem extends ProblemText {
     | 'mixedBootstrap'
   /** The node, or both ends of the link. It is empty for a problem of the whole cluster. */
   readonly nodes: readonly NodeId[]
-  /** Some of the partitions that are offline or below their minimum, with those of internal topics last. */
+  /** Some of the partitions that are offline or below their minimum, with internal topics last. */
   readonly partitions?: readonly { readonly topic: string; readonly partition: number }[]
 }
 

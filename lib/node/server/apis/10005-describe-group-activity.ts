@@ -71,7 +71,7 @@ export function describeGroupActivityApi(services: Services): ApiHandler {
           operation: denial.detail,
         })),
         rejections: rejections
-          .filter((rejection) => !isDenial(rejection) && (seesUsers || rejection.reason !== 'failedLogin'))
+          .filter((rejection) => !isDenial(rejection) && (seesUsers || rejection.reason !== 'failedAuthentication'))
           .map((rejection) => (seesUsers ? rejection : { ...rejection, principal: '' })),
       }
     },
@@ -86,7 +86,7 @@ export function describeGroupActivityApi(services: Services): ApiHandler {
   })
 }
 
-/** Returns the rejections of a group's clients, and those of other clients that name the group, most recent first. */
+/** Returns the rejections of a group's clients, and other rejections that name the group, most recent first. */
 function recentRejections(
   groupId: string,
   isOfGroup: KnownActivity['isOfGroup'],

@@ -62,11 +62,11 @@ interface Visit {
 }
 
 const maxClients = 2000
-/** A full table evicts many clients at once, so that ranking them is cheap for each new one. */
+/** A full table evicts many clients together, so that ranking them is cheap for each new one. */
 const keptClients = 1500
 /** A proxy may use several client ids on one connection, but an ordinary client has one. */
 const maxClientsPerConnection = 8
-/** The further clients of one address and user rank below those of all others. */
+/** The further clients of one address and user rank below all other clients. */
 const fairShare = 100
 /** A client with this many requests ranks as high as any busier one. */
 const establishedRequests = 20

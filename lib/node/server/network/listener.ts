@@ -117,7 +117,7 @@ export class Listener {
         const detail = [isKnown ? `user "${user.slice(0, 100)}"` : [], mechanism.slice(0, 20) || [], why]
           .flat()
           .join(', ')
-        this.#deps.clients?.rejectConnection(connection, { reason: 'failedLogin', detail })
+        this.#deps.clients?.rejectConnection(connection, { reason: 'failedAuthentication', detail })
         sasl.refused(connection, mechanism, user, why)
       },
     }

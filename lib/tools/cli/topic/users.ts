@@ -44,7 +44,7 @@ export function usersText({ writers, readers, observedMs, incomplete }: TopicUse
   return [`last writers: ${list(writers)}`, `last readers: ${list(readers)}`]
 }
 
-/** Selects the topics that nobody has used for `periodMs`. Throws Failure unless all brokers have observed it. */
+/** Selects the topics that are unused for `periodMs`. Throws Failure unless all brokers have observed it. */
 export async function unusedTopics(
   cluster: Cluster,
   topics: readonly TopicInfo[],

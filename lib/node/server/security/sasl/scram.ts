@@ -9,7 +9,7 @@ import {
 import type { FindCredential, FoundCredential } from './credentials.ts'
 import { rejected, type SaslExchange } from './exchange.ts'
 
-/** The reason for the failed login of a user that exists. */
+/** The reason for the failed authentication of a user that exists. */
 export const wrongPassword = 'wrong password'
 
 /** The state against which the client's final message is verified. */
