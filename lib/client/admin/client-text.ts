@@ -17,6 +17,7 @@ export function acksText(acks: number | null): string {
 /** Returns the remedy for a rejection. For a denial, it is the command that grants the permission. */
 export function remedyOf({ reason, resourceType, resourceName, detail }: Rejection, principal: string): string {
   const about = { [resourceType]: resourceName, operation: detail as AclOperation }
-  const denial = resourceName === '' ? undefined : describeDenial(reason as ErrorName, about)
+  // The client has chosen the name, so the command must not read it as a pattern or a flag. An escaped name differs.
+  const denial = /^$|^-|[*%]/.test(resourceName) ? undefined : describeDenial(reason as ErrorName, about)
   return denial === undefined ? reasonOf(reason).remedy : `To allow it: ${withUser(denial.command, userOf(principal))}`
 }

@@ -176,9 +176,15 @@ function rejectedRequests(
   const topics = new Set(lag?.partitions.map(({ topic }) => topic))
   const isOwn = ({ resourceType, resourceName }: ClientRejection): boolean =>
     resourceType === 'group' && resourceName === name
-  // Other applications on the host may have the same client id.
-  const isOfMember = ({ api, resourceType, resourceName, count }: ClientRejection): boolean =>
-    count > 1 && memberApis.test(api) && (resourceType === '' || (resourceType === 'topic' && topics.has(resourceName)))
+  const hasBacklog = lag?.partitions.some(hasUnread) ?? true
+  // Other applications on the host may have the same client id, so the rejections must have ended the progress.
+  const endedProgress = (firstAgoMs: Millis): boolean =>
+    hasBacklog && idleMs > firstAgoMs && (idleMs === Infinity || idleMs - firstAgoMs < 2 * overdueMs)
+  const isOfMember = ({ api, resourceType, resourceName, count, firstAgoMs }: ClientRejection): boolean =>
+    count > 1 &&
+    endedProgress(firstAgoMs) &&
+    memberApis.test(api) &&
+    (resourceType === '' || (resourceType === 'topic' && topics.has(resourceName)))
   const members = lag?.group.members ?? []
   // A group that has members outlives a single mistake of another client.
   const candidates = all.filter(
@@ -193,7 +199,6 @@ function rejectedRequests(
     members.some((member) => isSender(member, one))
   const ofMember = candidates.find(hindersMember)
   const rejection = ofMember ?? candidates.find(isOwn) ?? candidates.find(isOfMember)
-  const hasBacklog = lag?.partitions.some(hasUnread) ?? true
   // A failed write or authentication can stop an application that also consumes.
   const other =
     hasBacklog && idleMs > currentMs ? candidates.find(({ resourceType }) => resourceType !== 'group') : undefined

@@ -77,7 +77,7 @@ function deniedMembers(cluster: Cluster, lag: GroupLag, { clients }: ClusterEvid
   const { groupId } = lag.group
   const topics = new Set(lag.partitions.map(({ topic }) => topic))
   const now = cluster.deps.clock.now()
-  const refusal = clients?.refusals.find((one) => now - one.at < recentDenialMs && deniesGroup(one, groupId, topics))
+  const refusal = clients?.refusals.find((one) => now - one.at < recentDenialMs && deniesGroup(one, lag.group, topics))
   const verdict = refusalVerdict(`A client of ${groupId}`, now, refusal)
   return verdict === undefined ? [] : [findingOf(verdict)]
 }

@@ -145,6 +145,8 @@ t.test('denied permissions, missing topics, dead members and idle members are re
   assertMatch(t, first({ ...steady, clients: { ...noActivity, refusals: [refusal] } })?.remedies, [
     { command: /acl allow app to read ok-steady/ },
   ])
+  for (const other of [{ clientId: 'lag-monitor' }, { operation: 'describeConfigs' }, { resourceName: 'other' }])
+    t.equal(first({ ...steady, clients: { ...noActivity, refusals: [{ ...refusal, ...other }] } })?.cause, 'none')
   assertMatch(t, first({ ...steady, missingTopics: ['ok-staedy'] })?.sentences, [
     /does not exist\. Did you mean "ok-steady"\?/,
   ])

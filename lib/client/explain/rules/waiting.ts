@@ -7,7 +7,8 @@ import type { ErrorName } from '../../../common/errors.ts'
 import type { Millis, Timestamp } from '../../../common/ids.ts'
 import { describeDenial, withUser } from '../../acl-denials.ts'
 import type { TransactionInfo } from '../../admin/transactions.ts'
-import type { DeniedRequest } from '../client-activity.ts'
+import type { GroupDescription } from '../../admin/groups.ts'
+import type { ClientName, DeniedRequest } from '../client-activity.ts'
 import { duration } from '../../../common/quantities.ts'
 import { formatClient, formatPartitions, formatTime, formatTimes, type Remedy } from '../finding.ts'
 import { type NamedPartition, partitionKey } from '../../topic-partition.ts'
@@ -133,20 +134,28 @@ export const noLeader: Rule = ({ partitions }) => {
 }
 
 /** Detects an ACL denial for the group or one of its topics that is more recent than the last commit. */
-export const notAllowed: Rule = ({ name, at, clients, partitions, missingTopics }) => {
+export const notAllowed: Rule = ({ name, group, at, clients, partitions, missingTopics }) => {
   const topics = new Set([...partitions.map(({ topic }) => topic), ...missingTopics])
   const committed = Math.max(0, ...partitions.map(({ commits }) => commits.at(-1)?.at ?? 0))
-  const refusal = clients?.refusals.find((denial) => denial.at > committed && deniesGroup(denial, name, topics))
+  const refusal = clients?.refusals.find((denial) => denial.at > committed && deniesGroup(denial, group, topics))
   const verdict = refusalVerdict(`A client of ${name}`, at, refusal)
   const isAffected = ({ topic }: NamedPartition): boolean =>
     refusal?.resourceType !== 'topic' || topic === refusal.resourceName
   return verdict === undefined ? undefined : { ...verdict, partitions: partitions.filter(isAffected) }
 }
 
-/** Whether a denial keeps a group from consuming. Other applications may have the client id of its members. */
-export function deniesGroup(denial: DeniedRequest, name: string, topics: ReadonlySet<string>): boolean {
-  const { operation, resourceType, resourceName } = denial
-  return operation !== 'write' && (resourceType === 'topic' ? topics.has(resourceName) : resourceName === name)
+/**
+ * Whether a denial keeps a group from consuming. Other clients, such as a lag monitor, may name the group, and other
+ * applications may have the client id of its members.
+ */
+export function deniesGroup(denial: DeniedRequest, group: GroupDescription, topics: ReadonlySet<string>): boolean {
+  const { operation, resourceType, resourceName, clientId, clientHost } = denial
+  const isSender = (member: ClientName): boolean => member.clientId === clientId && member.clientHost === clientHost
+  return (
+    (operation === 'read' || operation === 'describe') &&
+    (resourceType === 'topic' ? topics.has(resourceName) : resourceName === group.groupId) &&
+    (group.members.length === 0 || group.members.some(isSender))
+  )
 }
 
 const errors: Readonly<Record<string, ErrorName>> = {
