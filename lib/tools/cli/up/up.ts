@@ -104,7 +104,9 @@ async function finishStart(
   if (applyTopics !== undefined && exitCode === exit.ok) openGate(dir)
   const closedMs = remainingGateMs(dir)
   if (closedMs > 0)
-    say(`Clients cannot create topics automatically for ${duration(closedMs)}, or until "samsa up --topics" succeeds.`)
+    say(
+      `Clients cannot create topics automatically for ${Math.ceil(closedMs / 1000)} s, or until "samsa up --topics" succeeds.`,
+    )
   if (flags.json === true) printJson({ ...toClusterEntry(state), advertised: advertisedAddresses(state) })
   else
     await showCluster(
