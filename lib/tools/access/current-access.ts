@@ -29,8 +29,8 @@ export async function readAccess(cluster: Cluster, declared: DeclaredAccess, tim
 const concurrentLogins = 4
 
 /**
- * Compares the declared passwords of the existing users by logging in. The cluster reveals no hash, and storing an
- * equal password again would end the sessions of its user.
+ * Compares the declared passwords of the existing users by authenticating. The cluster reveals no hash, and storing
+ * an equal password again would end the sessions of its user.
  */
 export async function comparePasswords(
   cluster: Cluster,
@@ -53,7 +53,7 @@ export async function comparePasswords(
 
 /**
  * Tries each mechanism, because a change that was interrupted leaves them with different passwords. If the listener
- * offers only a mechanism that the user lacks, that login fails, so the password is stored for it.
+ * offers only a mechanism that the user lacks, that attempt fails, so the password is stored for it.
  */
 async function tryPassword(cluster: Cluster, user: User, password: string): Promise<PasswordMatch> {
   const { deps, options } = cluster
@@ -78,7 +78,7 @@ async function tryPassword(cluster: Cluster, user: User, password: string): Prom
   return match
 }
 
-/** Returns the principal of a client that logs in with a name. */
+/** Returns the principal of a client that authenticates with a name. */
 export function principalOfCaller({ deps: { login } }: Cluster): string | undefined {
   return login?.user === undefined ? undefined : `User:${login.user}`
 }

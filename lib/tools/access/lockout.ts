@@ -5,7 +5,7 @@ import { type AccessStep, grantsAdministration, without } from './plan.ts'
 
 /** The known facts about the client that makes the changes. */
 export interface Caller {
-  /** Undefined unless the client logs in with a name and a password. */
+  /** Undefined unless the client authenticates with a name and a password. */
   readonly principal: string | undefined
   /** False unless the cluster's config shows it. */
   readonly isSuperUser: boolean

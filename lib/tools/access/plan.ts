@@ -1,10 +1,10 @@
-/** Compares the declared access with that of a cluster, and orders the changes safely. Performs no I/O. */
+/** Compares the declared access with a cluster's access, and orders the changes safely. Performs no I/O. */
 import type { EntityQuotas, QuotaEntity } from '../../client/admin/quotas.ts'
 import { type Acl, aclKey, anyName } from '../../common/acls.ts'
 import type { DeclaredAccess } from './declared-access.ts'
 import { entityKey } from './quota-syntax.ts'
 
-/** The result of a login with a user's declared password. It is `unknown` if the listener offers no SCRAM. */
+/** The result of authenticating with a declared password. It is `unknown` if the listener offers no SCRAM. */
 export type PasswordMatch = 'same' | 'different' | 'unknown'
 
 /** The access in a cluster, as far as the files concern it. */
@@ -91,7 +91,7 @@ export function grantsAdministration({ permission, resourceType, operation, host
   )
 }
 
-/** Whether a step ends the login of the caller, who can therefore make no request after it. */
+/** Whether a step ends the session of the caller, who can therefore make no request after it. */
 export function isCallersPassword(step: AccessStep, caller: string | undefined): boolean {
   return step.kind === 'user' && step.action === 'password' && `User:${step.name}` === caller
 }

@@ -17,7 +17,7 @@ export function openGate(dir: string): void {
   rmSync(gatePath(dir), { force: true })
 }
 
-/** Returns a function that tells a starting node whether the gate is still closed. It never closes again. */
+/** Returns a function that returns, for a starting node, whether the gate is still closed. It never closes again. */
 export function watchGate(dir: string): () => boolean {
   let deadline = performance.now() + remainingGateMs(dir)
   return () => {
@@ -27,7 +27,7 @@ export function watchGate(dir: string): () => boolean {
   }
 }
 
-/** Returns the time until the gate opens by itself, which is not positive if it is open. */
+/** Returns the time until the gate opens automatically, which is not positive if it is open. */
 export function remainingGateMs(dir: string): number {
   try {
     return Number(readFileSync(gatePath(dir), 'utf8')) - Date.now()

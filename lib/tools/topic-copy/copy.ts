@@ -82,7 +82,7 @@ const fencingErrors: ReadonlySet<KafkaError['code']> = new Set([
   'TRANSACTION_ABORTABLE',
 ])
 
-/** Throws Failure if more records would damage the order of the keys in the target. Throws KafkaError. */
+/** Throws Failure if more records would break the order of the keys in the target. Throws KafkaError. */
 export async function requireContinuable(job: CopyJob, plan: CopyPlan, partitioner: Partitioner): Promise<void> {
   const { stored, remaining } = plan
   if (stored === undefined) return

@@ -60,7 +60,7 @@ function syntaxText({ code, message }: YAMLError): string {
   if (['BAD_INDENT', 'BLOCK_AS_IMPLICIT_KEY', 'MISSING_CHAR', 'MULTILINE_IMPLICIT_KEY'].includes(code))
     return 'invalid syntax or indentation; write "name: value", indented like the surrounding lines.'
   // After a colon, the parser quotes the text, which may be a password that the user has written by mistake.
-  return `${message.split('\n')[0]?.replace(/ at line \d+.*|: .*/, '') ?? code}.`
+  return `${message.split('\n')[0]?.replace(/ at line \d+.*|: .*| \\.*/, '') ?? code}.`
 }
 
 class TreeReader {

@@ -154,7 +154,7 @@ t.test('notices a recreated topic and lost progress', async (t) => {
   await admin.createTopic('again-a', { partitions: 2 })
   assertMatch(t, await copy('again again-a -p 2'), refusal('"again-a" was deleted and recreated'))
   await admin.deleteTopic('again-a')
-  assertMatch(t, await copy('again again-a -p 2'), { code: 0, report: { records: 100, warnings: [/starts again/] } })
+  assertMatch(t, await copy('again again-a -p 2'), { code: 0, report: { records: 100, warnings: [/copy restarts/] } })
   await admin.alterGroupOffsets('samsa-copy-again-b', [{ topic: 'again', partition: 1, nextOffset: 0 }])
   assertMatch(t, await copy('again again-b -p 2'), refusal('has lost its progress'))
   await admin.deleteTopic('again')

@@ -53,10 +53,10 @@ export async function nodeStop(named: readonly number[], flags: NodeFlags): Prom
     if (flags.json !== true) print(down.includes(id) ? `Node ${id} was not running.` : `Node ${id} stopped.`)
   }
   if (flags.json === true) printJson({ stopped: ids })
-  else say(`To start again, run "samsa node restart ${ids.join(' ')}${dirFlag(flags.dir)}".`)
+  else say(`To restart, run "samsa node restart ${ids.join(' ')}${dirFlag(flags.dir)}".`)
 }
 
-/** Starts those of the nodes that are down, and then restarts each other one once it is safe to stop. */
+/** Starts the nodes that are down, and then restarts each other one once it is safe to stop. */
 async function restartNodes(ids: readonly number[], flags: NodeFlags, override: string): Promise<void> {
   const state = await requireState(flags.dir)
   for (const id of ids) requireNode(state, id)
@@ -87,7 +87,7 @@ async function restartNodes(ids: readonly number[], flags: NodeFlags, override: 
   if (flags.json === true) printJson({ ...toClusterEntry(await requireState(flags.dir)), started, restarted })
 }
 
-/** Stops a node once that is safe. `override` tells the user how to stop it anyway. */
+/** Stops a node once that is safe. `override` says how to stop it anyway. */
 async function stopSafely(id: number, flags: NodeFlags & Restarting, override: string): Promise<void> {
   if (flags.force !== true) {
     const forced = `If an outage is acceptable, ${override}.`

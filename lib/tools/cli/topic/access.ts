@@ -100,7 +100,7 @@ function printWarnings({ declared, surplus, uncompared, withoutPassword }: Check
   warnOfIneffective(declared.acls ?? [])
   if (uncompared.length > 0)
     say(
-      `Warning: this listener offers no SCRAM login, so these passwords were neither compared nor changed: ${enumeration(uncompared)}. "samsa user password" changes one.`,
+      `Warning: this listener offers no SCRAM mechanism, so these passwords were neither compared nor changed: ${enumeration(uncompared)}. "samsa user password" changes one.`,
     )
   if (withoutPassword.length > 0)
     say(

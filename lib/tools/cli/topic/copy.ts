@@ -109,7 +109,7 @@ async function validate(job: CopyJob, plan: CopyPlan, partitioner: Partitioner, 
           : failure.advice,
     })
   }
-  if (plan.wasTargetDeleted) job.onWarning(`"${job.target}" was deleted since the last copy, so the copy starts again.`)
+  if (plan.wasTargetDeleted) job.onWarning(`"${job.target}" was deleted since the last copy, so the copy restarts.`)
   if (plan.raisedRetention !== undefined)
     job.onWarning(
       `"${job.target}" gets retention.bytes=${plan.raisedRetention}, because that limit applies to each of its fewer partitions.`,
