@@ -93,7 +93,12 @@ async function serve(t, respond, port = 0) {
 function useProxy(t, url: string): void {
   const [{ lookup }, { env }] = [dns, process]
   const proxy = new URL(url).origin
-  process.env = { HTTP_PROXY: proxy, HTTPS_PROXY: proxy, NO_PROXY: 'excluded.test' }
+  process.env = {
+    NODE_USE_ENV_PROXY: '1',
+    HTTP_PROXY: proxy,
+    HTTPS_PROXY: proxy,
+    NO_PROXY: 'excluded.test,inside.test',
+  }
   dns.lookup = (host, options, done) =>
     ['inside.test', '127.0.0.1'].includes(host)
       ? lookup('127.0.0.1', options, done)
@@ -170,6 +175,8 @@ for (const [name, [valid, call]] of Object.entries(callers))
         expected,
         `a proxy, and ${host}`,
       )
+    delete process.env.NODE_USE_ENV_PROXY
+    t.strictSame([await succeeds(url.replace('127.0.0.1', 'outside.test')), proxy.requests], [false, []], 'no opt-in')
   })
 
 t.test('a timeout covers the body of a response', async (t) => {
@@ -195,6 +202,35 @@ t.test('HTTPS through a proxy verifies the server', { skip: withoutOpenssl }, as
   const tls = { ca: readFileSync(authority.path), servername: 'localhost' }
   t.equal((await sendHttp('https://outside.test', { timeoutMs, tls })).text, 'secret')
   await assertRejects(t, sendHttp('https://outside.test', { timeoutMs }), /through the proxy .*certificate/)
+  await assertRejects(
+    t,
+    sendHttp('https://192.0.2.5', { timeoutMs, tls: { ca: tls.ca } }),
+    /IP: 192\.0\.2\.5 is not in the cert's list/,
+  )
+})
+
+t.test("a proxy's refusal is not a response of the server", async (t) => {
+  const proxy = await serve(t, (response) => response.writeHead(407).end())
+  proxy.server.on('connect', (_, socket) => socket.on('error', () => undefined).end('HTTP/1.1 403 Forbidden\r\n\r\n'))
+  useProxy(t, proxy.url)
+  await assertRejects(t, sendHttp('https://outside.test', { timeoutMs }), /the tunnel was refused with status 403/)
+  await assertRejects(t, sendHttp('http://outside.test', { timeoutMs }), /requires a valid user name and password/)
+})
+
+t.test("a gateway's error moves on to the next registry, but a registry's error does not", async (t) => {
+  const second = await serve(t, (response) => response.end('[]'))
+  for (const [status, body, expected] of [
+    [500, '<html>Unable to connect', 200],
+    [502, '', 200],
+    [503, '{"error_code":503}', 200],
+    [504, 'null', 200],
+    [500, '{"error_code":50001}', 500],
+    [401, '<html>', 401],
+  ] as const) {
+    const first = await serve(t, (response) => response.writeHead(status).end(body))
+    const response = await urlTransport(`${first.url},${second.url}`, timeoutMs)({ method: 'GET', path: '/subjects' })
+    t.equal(response.status, expected, `${status} ${body}`)
+  }
 })
 
 t.test('a registry may have several URLs, and pages', async (t) => {

@@ -1,72 +1,34 @@
-/**
- * One HTTP request and its response. The proxy of the environment is used only for a server that accepts no direct
- * connection, because earlier releases ignored that proxy, and internal servers are often missing from NO_PROXY.
- */
+/** One HTTP request and its response, directly or through a proxy. */
 import { Agent as HttpAgent, type IncomingMessage, request as requestHttp } from 'node:http'
 import { Agent as HttpsAgent, request as requestHttps, type RequestOptions } from 'node:https'
 import { promisify } from 'node:util'
 import { brotliDecompress, unzip } from 'node:zlib'
-import { getProxyForUrl } from 'proxy-from-env'
-import { messageOf } from '../../common/errors.ts'
-import type { Millis } from '../../common/ids.ts'
-import { systemClock } from '../../common/system-deps.ts'
+import { HttpProxyAgent } from 'http-proxy-agent'
+import { messageOf, socketErrorMessage } from '../../common/errors.ts'
+import { proxyFor } from './proxy.ts'
+import { TunnelAgent } from './tunnel-agent.ts'
 import { HttpError, type HttpRequest, type HttpResponse } from './types.ts'
 
 const maxResponseBytes = 256 << 20
-/** A firewall may drop packets silently, so a direct connection gets this much time before the proxy is tried. */
-const directTimeoutMs: Millis = 3000
-const maxProxied = 100
 /** Idle connections close before the five seconds after which many servers close them. */
 const pooling = { keepAlive: true, timeout: 4000 }
 
 const plainAgent = new HttpAgent(pooling)
 const defaultTls = {}
 const tlsAgents = new WeakMap<object, HttpsAgent>()
-/** The origins whose latest request has succeeded through the proxy. */
-const proxied = new Set<string>()
-
-interface Route {
-  readonly agent: HttpAgent
-  readonly connectTimeoutMs?: Millis
-  /** Set once the server may have received the request. */
-  isConnected?: boolean
-}
 
 /** Sends a request to a URL without credentials. */
 export async function exchange(url: URL, request: HttpRequest, signal: AbortSignal): Promise<HttpResponse> {
-  const proxy = proxyFor(url)
-  const agent = url.protocol === 'https:' ? tlsAgent(request) : plainAgent
-  if (proxy === undefined) return read(await start(url, request, { agent }, signal))
-  if (!proxied.has(url.origin)) {
-    const direct: Route = { agent, connectTimeoutMs: Math.min(directTimeoutMs, request.timeoutMs / 2) }
-    try {
-      return await read(await start(url, request, direct, signal))
-    } catch (error) {
-      if (direct.isConnected === true || signal.aborted) throw error
-    }
-  }
-  const through =
-    url.protocol === 'https:'
-      ? new (await import('https-proxy-agent')).HttpsProxyAgent(proxy, { signal })
-      : new (await import('http-proxy-agent')).HttpProxyAgent(proxy, { signal })
-  try {
-    const response = await read(await start(url, request, { agent: through }, signal))
-    if (proxied.size >= maxProxied) proxied.clear()
-    if (response.status < 300) proxied.add(url.origin)
-    else if (response.status === 403 || response.status === 407 || response.status >= 500) proxied.delete(url.origin)
-    return response
-  } catch (error) {
-    proxied.delete(url.origin)
-    throw new HttpError(
-      `no direct connection, and through the proxy ${new URL(proxy).host}: ${messageOf(error)}`,
-      error,
-    )
-  }
-}
-
-function proxyFor({ hostname, href }: URL): string | undefined {
-  const proxy = /^(127\.[\d.]+|0\.0\.0\.0|\[::1?\]|(.+\.)?localhost)$/.test(hostname) ? '' : getProxyForUrl(href)
-  return /^https?:\/\//i.test(proxy) && URL.canParse(proxy) ? proxy : undefined
+  const proxy = proxyFor(url, process.env)
+  const isSecure = url.protocol === 'https:'
+  if (proxy === undefined) return read(await start(url, request, isSecure ? tlsAgent(request) : plainAgent, signal))
+  const agent = isSecure ? new TunnelAgent(proxy, { signal }) : new HttpProxyAgent(proxy, { signal })
+  const response = await start(url, request, agent, signal).catch((error: Error) => {
+    throw new HttpError(`through the proxy ${proxy.host}: ${socketErrorMessage(error)}`, error)
+  })
+  if (response.statusCode !== 407) return read(response)
+  response.destroy()
+  throw new HttpError(`the proxy ${proxy.host} requires a valid user name and password (status 407)`)
 }
 
 function tlsAgent({ tls = defaultTls }: HttpRequest): HttpsAgent {
@@ -75,9 +37,8 @@ function tlsAgent({ tls = defaultTls }: HttpRequest): HttpsAgent {
   return agent
 }
 
-function start(url: URL, request: HttpRequest, route: Route, signal: AbortSignal): Promise<IncomingMessage> {
+function start(url: URL, request: HttpRequest, agent: HttpAgent, signal: AbortSignal): Promise<IncomingMessage> {
   const { method, body, tls } = request
-  const { agent, connectTimeoutMs } = route
   const headers = { ...request.headers, ...(body !== undefined && { 'content-length': Buffer.byteLength(body) }) }
   const options = { ...(tls as RequestOptions), method, headers, agent, signal }
   return new Promise((resolve, reject) => {
@@ -89,18 +50,12 @@ function start(url: URL, request: HttpRequest, route: Route, signal: AbortSignal
     sent.on('error', (error: NodeJS.ErrnoException) => {
       // The server may have closed an idle connection just as it was reused.
       const mayRepeat = !hasResponse && sent.reusedSocket && method === 'GET' && error.code === 'ECONNRESET'
-      if (mayRepeat) resolve(start(url, request, route, signal))
+      if (mayRepeat) resolve(start(url, request, agent, signal))
       else reject(error)
     })
-    sent.once('socket', (socket) => {
-      route.isConnected = sent.reusedSocket
-      if (sent.reusedSocket || connectTimeoutMs === undefined) return
-      const timer = systemClock.after(connectTimeoutMs, () => sent.destroy(new Error('no direct connection')))
-      sent.once('close', () => timer.cancel())
-      socket.once('connect', () => {
-        timer.cancel()
-        route.isConnected = true
-      })
+    // The agent would present the proxy's refusal as a response of the server.
+    sent.once('proxyConnect', ({ statusCode }: { readonly statusCode: number }) => {
+      if (statusCode !== 200) reject(new Error(`the tunnel was refused with status ${statusCode}`))
     })
     sent.end(body)
   })

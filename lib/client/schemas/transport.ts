@@ -5,7 +5,7 @@ import { metadata } from '../../protocol/schemas/03-metadata.ts'
 import { schemaRegistry } from '../../protocol/schemas/10020-schema-registry.ts'
 import type { Cluster } from '../cluster.ts'
 import { checkCode, ClientError, isTransient } from '../errors.ts'
-import { sendHttp, withoutCredentials } from '../http/send.ts'
+import { jsonOf, sendHttp, withoutCredentials } from '../http/send.ts'
 import type { HttpSend } from '../http/types.ts'
 import { type RegistryRequest, type RegistryTransport, registryUrls } from './requests.ts'
 import { type RetryingSend, sendRepeatably } from './retried-deletions.ts'
@@ -125,7 +125,19 @@ function noRegistry(): ClientError {
 export function urlTransport(list: string, timeoutMs: Millis, send: HttpSend = sendHttp): RegistryTransport {
   return registryUrls(list)
     .map((url) => transportTo(url, timeoutMs, send))
-    .reduce((first, next) => (request) => first(request).catch(() => next(request)))
+    .reduce(
+      (first, next) => (request) =>
+        first(request).then(
+          (response) => (isGatewayError(response) ? next(request) : response),
+          () => next(request),
+        ),
+    )
+}
+
+/** Whether a proxy or a load balancer has responded instead of the registry. Some proxies use status 500 for that. */
+function isGatewayError({ status, body }: Awaited<ReturnType<RegistryTransport>>): boolean {
+  if (status >= 502 && status <= 504) return true
+  return status >= 500 && (jsonOf(body) as { error_code?: unknown } | null | undefined)?.error_code === undefined
 }
 
 function transportTo(address: string, timeoutMs: Millis, send: HttpSend): RegistryTransport {

@@ -3,8 +3,8 @@ import { Agent as HttpAgent } from 'node:http'
 import { Agent as HttpsAgent } from 'node:https'
 import { NodeHttpHandler } from '@smithy/node-http-handler'
 import { HttpProxyAgent } from 'http-proxy-agent'
-import { HttpsProxyAgent } from 'https-proxy-agent'
 import { getProxyForUrl } from 'proxy-from-env'
+import { TunnelAgent } from '../../../client/http/tunnel-agent.ts'
 import type { Millis } from '../../../common/ids.ts'
 import { usageFailure } from '../../common/failure.ts'
 
@@ -46,7 +46,7 @@ export class S3Transport {
     // The message omits the URL, because it may include a password.
     if (!/^https?:\/\//i.test(proxy) || !URL.canParse(proxy))
       throw usageFailure('HTTPS_PROXY, HTTP_PROXY or ALL_PROXY must be a URL that starts with http:// or https://.')
-    const httpsAgent = new HttpsProxyAgent(proxy, options)
+    const httpsAgent = new TunnelAgent(proxy, options)
     // The agent applies its own options only to the connection to the proxy, and not to the tunnel.
     const connect = httpsAgent.connect.bind(httpsAgent)
     httpsAgent.connect = (request, target) => connect(request, { ...target, ...this.#trust })
