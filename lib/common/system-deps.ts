@@ -45,3 +45,8 @@ export const systemRandom: Random = {
     }
   },
 }
+
+/** Returns the environment variables of this process. */
+export function systemEnvironment(): NodeJS.ProcessEnv {
+  return process.env
+}

@@ -1,6 +1,7 @@
 /** The route of an outgoing request. The rows of the first table state the route that curl 7.88 takes. */
 import t from 'tap'
 import { proxyFor } from '../../lib/client/http/proxy.ts'
+import { assertThrows } from '../support/assertions.ts'
 
 const route = (url: string, env: NodeJS.ProcessEnv): string =>
   proxyFor(new URL(url), { NODE_USE_ENV_PROXY: '1', ...env })?.origin ?? 'direct'
@@ -48,6 +49,6 @@ const unlikeCurl = [
 for (const [url, env, expected] of [...likeCurl, ...unlikeCurl])
   t.equal(route(url, env), expected, `${url} with ${JSON.stringify(env)}`)
 
-t.throws(() => route('http://a.test', { ALL_PROXY: 'socks5://ann:secret@proxy.test' }), {
+assertThrows(t, () => route('http://a.test', { ALL_PROXY: 'socks5://ann:secret@proxy.test' }), {
   message: 'ALL_PROXY must be HOST:PORT, or a URL that starts with http:// or https://',
 })

@@ -2,12 +2,15 @@
  * Installs the tarball of `npm pack` in another project, and checks that the CLI starts, a node accepts connections,
  * and a test suite can import the cluster library.
  */
+import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises'
+import { createServer } from 'node:http'
 import { join, resolve } from 'node:path'
 import { transform } from 'esbuild'
 import t from 'tap'
-import { assertMatch } from '../support/assertions.ts'
+import { lazyModuleProbe } from '../packaging/lazy-modules.ts'
+import { assertMatch, between } from '../support/assertions.ts'
 import { runChild } from '../support/children.ts'
 import { installing as env, isOffline, lockedVersions, packSamsa } from '../support/packed.ts'
 import { pageSection } from '../support/pages.ts'
@@ -120,6 +123,23 @@ async function checkContents(t) {
   t.strictSame(missing, [], 'the SBOM lists the bundled libraries')
 }
 
+async function loadLazyModules(t) {
+  await writeFile(join(elsewhere, 'lazy.cjs'), await lazyModuleProbe(join(elsewhere, 'node_modules/samsa/dist')))
+  const { stdout, stderr } = await runChild(process.execPath, ['lazy.cjs'], { cwd: elsewhere })
+  assertMatch(t, JSON.parse(stdout), { loaded: between(100, Infinity), problems: [] }, stderr)
+}
+
+async function useProxy(t) {
+  const hosts = new Set()
+  const proxy = createServer(({ headers }, response) => response.end(hosts.add(headers.host) && '[]'))
+  await once(proxy.listen(0, '127.0.0.1'), 'listening')
+  t.teardown(() => proxy.close())
+  const variables = { NODE_USE_ENV_PROXY: '1', http_proxy: `127.0.0.1:${proxy.address().port}`, no_proxy: 'other.test' }
+  const words = ['schema', 'list', '--json', '--registry', 'http://registry.test']
+  const { code, stderr } = await runChild(link, words, { cwd: elsewhere, env: { ...env, ...variables } })
+  t.strictSame([code, [...hosts]], [0, ['registry.test']], stderr)
+}
+
 /** The libraries for certificates and for S3 exist only inside the bundle. */
 async function backUpSecureCluster(t) {
   const options = { cwd: elsewhere, env: { ...process.env, ...testKeys, ...awsEnvironment(await startMoto(t)) } }
@@ -150,6 +170,8 @@ t.test('the package works after npm install', async (t) => {
   assertMatch(t, installed, { code: 0, stderr: /^$/ }, 'without warnings')
   const { version } = JSON.parse(await readFile('package.json', 'utf8')) as { readonly version: string }
   await checkContents(t)
+  await t.test('every lazily loaded module', loadLazyModules)
+  await t.test('a proxy', useProxy)
   await t.test('TLS and S3', { skip: withoutMoto }, backUpSecureCluster)
   t.ok(existsSync(link), 'samsa is a command')
   const said = await runChild(link, ['--version'], { cwd: elsewhere, env })

@@ -5,12 +5,13 @@ import t, { type Test } from 'tap'
 import { findProgram } from '../../lib/platform/process-trees.ts'
 import { freePort } from '../../lib/tools/local-cluster/port-search.ts'
 import { resetsClientsDuringStall } from '../platform/stalled-node.ts'
-import { assertMatch, containing } from '../support/assertions.ts'
+import { assertMatch, between, containing } from '../support/assertions.ts'
 import { runChild } from '../support/children.ts'
 import { removeFolder, temporaryFolder } from '../support/node-process.ts'
 import { installing } from '../support/packed.ts'
 import { pageSection } from '../support/pages.ts'
 import { until } from '../support/waiting.ts'
+import { lazyModuleProbe } from './lazy-modules.ts'
 import { createUser, python } from './user.ts'
 
 const limitMs = 1_200_000
@@ -33,7 +34,7 @@ else {
   if (built.code !== 0) throw new Error(built.stderr)
   const wheel = join(output, readdirSync(output).find((name) => name.endsWith('.whl')) ?? '')
   const context = { folder, user, wheel }
-  for (const step of [cache, quickStart, commands, dataDirectory, watchdog, pytest, killedPytest])
+  for (const step of [cache, lazyModules, quickStart, commands, dataDirectory, watchdog, pytest, killedPytest])
     await t.test(step.name, { timeout: limitMs }, (t) => step(t, context))
   await t.test('java', { timeout: limitMs, skip: missing('mvn') }, (t) => java(t, context))
   await t.test('go', { timeout: limitMs, skip: missing('go') }, (t) => go(t, context))
@@ -71,6 +72,15 @@ async function cache(t: Test, { user, wheel }: Context): Promise<void> {
       code: 1,
       stderr: new RegExp(`^samsa: .*${reason}.*\n  Set SAMSA_CACHE_DIR .*\n$`),
     })
+}
+
+async function lazyModules(t: Test, { user }: Context): Promise<void> {
+  const unpacked = await user.run('echo "$HOME"/.cache/samsa/*')
+  user.write('lazy.cjs', await lazyModuleProbe(join(unpacked, 'dist')))
+  assertMatch(t, JSON.parse(await user.run(`${unpacked}/node lazy.cjs`)), {
+    loaded: between(100, Infinity),
+    problems: [],
+  })
 }
 
 async function quickStart(t: Test, { user }: Context): Promise<void> {

@@ -5,6 +5,7 @@ import { promisify } from 'node:util'
 import { brotliDecompress, unzip } from 'node:zlib'
 import { HttpProxyAgent } from 'http-proxy-agent'
 import { messageOf, socketErrorMessage } from '../../common/errors.ts'
+import { systemEnvironment } from '../../common/system-deps.ts'
 import { proxyFor } from './proxy.ts'
 import { TunnelAgent } from './tunnel-agent.ts'
 import { HttpError, type HttpRequest, type HttpResponse } from './types.ts'
@@ -19,7 +20,7 @@ const tlsAgents = new WeakMap<object, HttpsAgent>()
 
 /** Sends a request to a URL without credentials. */
 export async function exchange(url: URL, request: HttpRequest, signal: AbortSignal): Promise<HttpResponse> {
-  const proxy = proxyFor(url, process.env)
+  const proxy = proxyFor(url, systemEnvironment())
   const isSecure = url.protocol === 'https:'
   if (proxy === undefined) return read(await start(url, request, isSecure ? tlsAgent(request) : plainAgent, signal))
   const agent = isSecure ? new TunnelAgent(proxy, { signal }) : new HttpProxyAgent(proxy, { signal })
