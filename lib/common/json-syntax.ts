@@ -3,6 +3,8 @@
  * they quote the surrounding text, which may contain a password.
  */
 
+import { complete, type Steps } from './steps.ts'
+
 /** The token that must come next. A state with "first" also allows the end of an empty object or array. */
 type Expected = 'value' | 'first value' | 'name' | 'first name' | 'colon' | 'comma'
 
@@ -13,11 +15,27 @@ interface Problem {
 
 const space = /[ \t\r\n]*/y
 const literal = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null/y
-const escape = /\\(?:["\\/bfnrt]|u[\da-fA-F]{4})/y
+/** A part of a string's valid content. It is bounded, so that a long string takes several steps. */
+// oxlint-disable-next-line no-control-regex
+const stringPart = /(?:[^"\\\0-\x1f]{1,256}|\\(?:["\\/bfnrt]|u[\da-fA-F]{4})){0,1024}/y
+const tokensPerStep = 2048
 
 /** Describes the first error in text that `JSON.parse` has rejected, starting with its line and column. */
 export function describeJsonError(text: string): string {
-  const { position, reason } = findProblem(text)
+  const result = complete(checkJson(text))
+  return typeof result === 'string' ? result : 'line 1, column 1: the text is too large or too deeply nested'
+}
+
+/**
+ * Checks text without building its values, which can take a hundred times its size. Returns the number of values, or
+ * the description of the first error.
+ */
+export function* checkJson(text: string): Steps<number | string> {
+  const result = yield* scan(text)
+  return typeof result === 'number' ? result : describe(text, result)
+}
+
+function describe(text: string, { position, reason }: Problem): string {
   let line = 1
   let lineStart = 0
   for (let end = text.indexOf('\n'); end >= 0 && end < position; end = text.indexOf('\n', lineStart)) {
@@ -33,29 +51,35 @@ function skip(pattern: RegExp, text: string, position: number): number {
   return pattern.test(text) ? pattern.lastIndex : position
 }
 
-function findProblem(text: string): Problem {
-  const closers: string[] = []
+function* scan(text: string): Steps<number | Problem> {
+  /** For each open object or array, whether it is an object. */
+  const isObject = new Uint8Array(text.length)
   let expected: Expected = 'value'
-  let previous = 0
+  let [depth, previous, values, tokens] = [0, 0, 0, 0]
   for (let position = skip(space, text, 0); ; position = skip(space, text, position)) {
-    const [character, closer, start] = [text[position], closers.at(-1), position]
+    if (++tokens % tokensPerStep === 0) yield
+    const character = text[position]
+    const closer = depth === 0 ? undefined : isObject[depth - 1] === 1 ? '}' : ']'
+    const start = position
+    if (character === undefined && closer === undefined && expected === 'comma') return values
     const isClosing = closer !== undefined && character === closer
-    const isValue: boolean = expected.endsWith('value')
+    const isValue: boolean = expected === 'value' || expected === 'first value'
+    if (isValue && !isClosing) values++
     if (isClosing && text[previous] === ',')
       return { position: previous, reason: `remove the comma before "${closer}"` }
     if (isClosing && (expected === 'comma' || expected.startsWith('first'))) {
-      closers.pop()
+      depth--
       expected = 'comma'
     } else if (expected === 'comma' && character === ',' && closer !== undefined)
       expected = closer === '}' ? 'name' : 'value'
     else if (expected === 'colon' && character === ':') expected = 'value'
     else if (isValue && (character === '{' || character === '[')) {
-      closers.push(character === '{' ? '}' : ']')
+      isObject[depth++] = character === '{' ? 1 : 0
       expected = character === '{' ? 'first name' : 'first value'
     } else if (character === '"' && (isValue || expected.endsWith('name'))) {
-      const end = endOfString(text, position)
-      if (typeof end !== 'number') return end
-      position = end
+      position = skip(stringPart, text, position + 1)
+      if (text[position] !== '"') position = yield* endOfContent(text, position)
+      if (text[position] !== '"') return stringProblem(text, start, position)
       expected = isValue ? 'comma' : 'colon'
     } else {
       if (isValue) position = skip(literal, text, position) - 1
@@ -67,17 +91,20 @@ function findProblem(text: string): Problem {
   }
 }
 
-/** Returns the position of the quote that closes a string. */
-function endOfString(text: string, start: number): number | Problem {
-  for (let position = start + 1; ;) {
-    const character = text[position] ?? '\n'
-    if (character === '"') return position
-    if (character === '\n' || character === '\r') return { position: start, reason: 'the string has no closing quote' }
-    if (character < ' ') return { position, reason: 'escape the control character, for example as \\t' }
-    const next = character === '\\' ? skip(escape, text, position) : position + 1
-    if (next === position) return { position, reason: 'write a backslash as \\\\' }
+/** Returns the position after the valid content of a string. */
+function* endOfContent(text: string, start: number): Steps<number> {
+  for (let position = start; ; yield) {
+    const next = skip(stringPart, text, position)
+    if (next === position) return position
     position = next
   }
+}
+
+function stringProblem(text: string, start: number, position: number): Problem {
+  const character = text[position] ?? '\n'
+  if (character === '\n' || character === '\r') return { position: start, reason: 'the string has no closing quote' }
+  if (character < ' ') return { position, reason: 'escape the control character, for example as \\t' }
+  return { position, reason: 'write a backslash as \\\\' }
 }
 
 function unexpected(character: string | undefined, expected: Expected, closer: string | undefined): string {

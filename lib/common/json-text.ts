@@ -2,13 +2,13 @@
 
 /**
  * Returns the source text of an array's elements, or of an object's alternating keys and values. The input must be a
- * valid JSON array or object.
+ * valid JSON array or object. The result ends after `maxParts`.
  */
-export function partsOf(json: string): readonly string[] {
+export function partsOf(json: string, maxParts = Infinity): readonly string[] {
   const parts: string[] = []
   for (let position = afterSeparators(json, json.search(/[[{]/) + 1); position < json.length - 1;) {
     const end = endOfValue(json, position)
-    if (end === position) break
+    if (end === position || parts.length === maxParts) break
     parts.push(json.slice(position, end))
     position = afterSeparators(json, end)
   }

@@ -3,7 +3,8 @@ import { createServer, type Server } from 'node:http'
 import type { Socket } from 'node:net'
 import { getRequestListener, type HttpBindings } from '@hono/node-server'
 import type { Hono } from 'hono'
-import type { MemoryPool } from '../../io/memory-pool.ts'
+import { MemoryPool } from '../../io/memory-pool.ts'
+import type { Turns } from '../../io/turns.ts'
 import { standaloneMemory } from './budget.ts'
 import type { HttpDeps } from './types.ts'
 
@@ -22,6 +23,9 @@ const unreadTimeoutMs = 600_000
 /** The bindings that the app receives with each request. */
 export interface AppBindings extends HttpBindings {
   readonly memory: MemoryPool
+  /** The memory for parsed bodies. In one pool, requests that hold their bytes would wait for each other forever. */
+  readonly parsedMemory: MemoryPool
+  readonly turns: Turns | undefined
   /** Marks the client as authorized, so that its connection is not evicted to make room for new ones. */
   readonly admit: () => void
 }
@@ -34,15 +38,16 @@ export class AppServer {
   /** With `requiresAuthentication`, the app calls `admit` after authentication. Otherwise every request is admitted. */
   constructor(
     app: Pick<Hono, 'fetch'>,
-    deps: Pick<HttpDeps, 'clock' | 'memory'>,
+    deps: Pick<HttpDeps, 'clock' | 'memory' | 'turns'>,
     requiresAuthentication = false,
     limits: Partial<typeof defaultLimits> = {},
   ) {
-    const { memory = standaloneMemory(deps.clock) } = deps
+    const { memory = standaloneMemory(deps.clock), turns } = deps
+    const parsedMemory = new MemoryPool(memory.limitBytes, deps.clock)
     const bindings = ({ incoming, outgoing }: HttpBindings): AppBindings => {
       const admit = (): void => this.#admitted.get(incoming.socket)?.()
       if (!requiresAuthentication) admit()
-      return { incoming, outgoing, memory, admit }
+      return { incoming, outgoing, memory, parsedMemory, turns, admit }
     }
     const handle = getRequestListener((request, env) => app.fetch(request, bindings(env as HttpBindings)), {
       overrideGlobalObjects: false,

@@ -3,52 +3,120 @@ import type { Context } from 'hono'
 import * as v from 'valibot'
 import { nearest } from '../../common/nearest.ts'
 import type { AppBindings } from './app-server.ts'
-import { describeJsonError } from '../../common/json-syntax.ts'
+import { checkJson } from '../../common/json-syntax.ts'
+import { complete, type Steps } from '../../common/steps.ts'
 import { HttpFailure } from './failure.ts'
 import { reserveUntilClosed, responseHolder } from './budget.ts'
 
-const maxBodyBytes = 16 * 1024 * 1024
-/** A body reserves memory once this much of it has arrived. */
+/** The limits of a route's body. */
+export interface BodyRules {
+  readonly maxBytes: number
+  /** The limit on JSON values, for a body that is parsed in one step. */
+  readonly maxValues: number
+  /** Rejects if the client lacks the route's permission. It is called before a large body is read. */
+  readonly authorize?: () => Promise<void>
+}
+
+/** The rules for a route that must parse the body to learn which permission it needs. */
+const defaultRules: BodyRules = { maxBytes: 1 << 20, maxValues: 10_000 }
+/** The rules for a list of topics or partitions. */
+export const listRules: BodyRules = { ...defaultRules, maxValues: 100_000 }
+/** The rules for a schema, whose text may have a megabyte before it is escaped. They equal the registry's own. */
+export const schemaRules: BodyRules = { ...defaultRules, maxBytes: 4 << 20 }
+/** The rules for a route that authorizes its client before it reads a large body. */
+export const authorizedRules = (authorize: () => Promise<void>): BodyRules => ({
+  ...listRules,
+  maxBytes: 16 << 20,
+  authorize,
+})
+
+/** A body is authorized, and reserves memory, once this much of it has arrived. */
 const allowanceBytes = 16 * 1024
 /** A body is in memory as chunks, as one buffer, and as records. */
 const copies = 3
+/** The memory of a parsed record, header or object, including its part of the response. */
+const bytesPerItem = 512
+/** Every server accepts this many items in one request. */
+const minItems = 100_000
+
+/** Returns the number of records and headers that a request may have, which grows with the server's memory. */
+export function maxItemsOf(context: Context): number {
+  return Math.max(minItems, Math.floor((context.env as AppBindings).parsedMemory.limitBytes / bytesPerItem))
+}
+
+/** Creates the error for a body that exceeds a limit, such as "100 bytes". */
+export function tooLarge(limit: string): HttpFailure {
+  return new HttpFailure(413, 'MESSAGE_TOO_LARGE', `The body has more than ${limit}. Send several smaller requests.`)
+}
 
 /**
  * Reads the request body. It works for GET too, which the Fetch API does not allow but the REST Proxy API requires.
- * Throws HttpFailure if the body is too large.
+ * Throws HttpFailure if the body is too large, and the errors of `authorize`.
  */
-export async function bodyBytes(context: Context): Promise<Buffer> {
+export async function bodyBytes(context: Context, { maxBytes, authorize }: BodyRules): Promise<Buffer> {
   const { incoming, outgoing, memory } = context.env as AppBindings
+  const expectedBytes = Number(incoming.headers['content-length'] ?? maxBytes)
+  if (expectedBytes > maxBytes) throw tooLarge(`${maxBytes} bytes`)
   const chunks: Buffer[] = []
   let size = 0
   const response = responseHolder(outgoing)
   const holder = { ...response, progress: () => (incoming.complete ? response.progress() : size) }
-  const expectedBytes = Math.min(maxBodyBytes, Number(incoming.headers['content-length'] ?? Infinity))
   try {
-    for await (const chunk of incoming as AsyncIterable<Buffer>) {
+    // The stream stays open after a rejection, so that a client that is still sending receives the response.
+    for await (const chunk of incoming.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
       size += chunk.length
-      if (size > maxBodyBytes)
-        throw new HttpFailure(413, 'MESSAGE_TOO_LARGE', `The body is larger than ${maxBodyBytes} bytes.`)
-      if (size > allowanceBytes && size - chunk.length <= allowanceBytes)
+      if (size > maxBytes) throw tooLarge(`${maxBytes} bytes`)
+      if (size > allowanceBytes && size - chunk.length <= allowanceBytes) {
+        await authorize?.()
         await reserveUntilClosed(memory, copies * expectedBytes, outgoing, holder)
+      }
       chunks.push(chunk)
     }
   } catch (error) {
-    if (error instanceof HttpFailure) throw error
+    if (!incoming.destroyed || error instanceof HttpFailure) throw error
     throw new HttpFailure(400, 'INVALID_REQUEST', 'The connection closed before the request body was complete.')
   }
   return Buffer.concat(chunks)
 }
 
+/** Waits for the memory that a JSON body needs once it is parsed, and then runs `parse` in the node's turns. */
+export async function parseBody<T>(context: Context, bytes: Buffer, parse: Steps<T>): Promise<T> {
+  const { outgoing, parsedMemory } = context.env as AppBindings
+  let containers = 0
+  // The bit 0x20 is the only difference between the opening bracket and the opening brace.
+  for (let index = 0; index < bytes.length; index++) if (((bytes[index] ?? 0) | 0x20) === 0x7b) containers++
+  const neededBytes = Math.min(containers, maxItemsOf(context)) * bytesPerItem
+  if (neededBytes > copies * allowanceBytes) await reserveUntilClosed(parsedMemory, neededBytes, outgoing)
+  return inTurns(context, parse)
+}
+
+/** Runs the work of a request in slices, between which the node serves heartbeats and other clients. */
+export function inTurns<T>(context: Context, steps: Steps<T>): T | Promise<T> {
+  const { turns } = context.env as AppBindings
+  return turns === undefined ? complete(steps) : turns.complete('HTTP bodies', steps)
+}
+
 /** Parses and validates a JSON body. An empty body is treated as `{}`. Throws HttpFailure. */
-export async function body<S extends v.GenericSchema>(context: Context, schema: S): Promise<v.InferOutput<S>> {
-  const text = (await bodyBytes(context)).toString()
-  let value: unknown
-  try {
-    value = text === '' ? {} : JSON.parse(text)
-  } catch {
-    throw new HttpFailure(400, 'INVALID_REQUEST', `The body is not JSON: ${describeJsonError(text)}.`)
-  }
+export async function body<S extends v.GenericSchema>(
+  context: Context,
+  schema: S,
+  rules = defaultRules,
+): Promise<v.InferOutput<S>> {
+  const bytes = await bodyBytes(context, rules)
+  return parseBody(context, bytes, parseJson(bytes, schema, rules))
+}
+
+function* parseJson<S extends v.GenericSchema>(
+  bytes: Buffer,
+  schema: S,
+  { maxValues }: BodyRules,
+): Steps<v.InferOutput<S>> {
+  const text = bytes.toString() || '{}'
+  const values = yield* checkJson(text)
+  if (typeof values === 'string') throw new HttpFailure(400, 'INVALID_REQUEST', `The body is not JSON: ${values}.`)
+  if (values > maxValues) throw tooLarge(`${maxValues} JSON values`)
+  const value: unknown = JSON.parse(text)
+  yield
   return validate(schema, value, 'body')
 }
 
@@ -80,7 +148,9 @@ function validate<S extends v.GenericSchema>(schema: S, value: unknown, source: 
   if (result.success) return result.output
   const [issue] = result.issues
   const path = v.getDotPath(issue)
-  throw new HttpFailure(400, 'INVALID_REQUEST', `${path === null ? `The ${source}` : `"${path}"`}: ${issue.message}`)
+  // The path and the message quote the input, which may be long.
+  const place = path === null ? `The ${source}` : `"${path.slice(0, 500)}"`
+  throw new HttpFailure(400, 'INVALID_REQUEST', `${place}: ${issue.message.slice(0, 500)}`)
 }
 
 /** Returns the schema of an integer query parameter. */

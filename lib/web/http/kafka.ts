@@ -44,6 +44,8 @@ export class Kafka {
   readonly memory: MemoryPool
   /** The uploaded .proto files by id. The web UI uploads its files again before each use. */
   readonly protos = new BoundedCache<string, PlainMessage>(2 * maxProtoBytes)
+  /** The time until which each topic counts as writable in the check that precedes a large body. */
+  readonly writableUntil = new BoundedCache<string, Millis>(100)
   #cluster: Cluster | undefined
   #reader: Cluster | undefined
   #producer: BatchingProducer | undefined

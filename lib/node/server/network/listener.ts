@@ -154,6 +154,8 @@ export class Listener {
     const { principal, host, listener } = client
     const isStored = client.credentialVersion !== undefined
     const tcpSocket = { resetAndDestroy: () => socket.destroy() }
+    // Limits, quotas and log lines read the address from the socket, and must see the client instead of the node.
+    Object.defineProperty(socket, 'remoteAddress', { value: host })
     this.#waiting.add(socket)
     socket.once('close', () => this.#waiting.delete(socket)).setKeepAlive(true, keepAliveMs)
     this.#runGuarded(socket, () =>

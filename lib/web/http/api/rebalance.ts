@@ -1,6 +1,9 @@
 /** `/api/rebalance`: plans a rebalance as `samsa cluster rebalance` does, and starts a previewed plan. */
 import { Hono } from 'hono'
 import * as v from 'valibot'
+import { allowedClusterOperations } from '../../../client/admin/acls.ts'
+import { ResponseError } from '../../../client/errors.ts'
+import { operationCodes } from '../../../common/acls.ts'
 import { cordonedBrokers, describeDisks } from '../../../client/admin/log-dirs.ts'
 import { requestMoves } from '../../../client/admin/reassignments.ts'
 import type { Cluster } from '../../../client/cluster.ts'
@@ -11,7 +14,7 @@ import { currentAssignments, downReplicaHosts, withSizes } from '../../../client
 import type { Assignment, Move } from '../../../client/reassign/planner.ts'
 import { partitionKey } from '../../../client/topic-partition.ts'
 import { HttpFailure } from '../failure.ts'
-import { body, whole } from '../input.ts'
+import { authorizedRules, body, maxItemsOf, whole } from '../input.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import { sandbox } from '../sandbox.ts'
 import { viewTopics } from '../../../client/admin/views.ts'
@@ -38,7 +41,8 @@ export function rebalanceRoutes(kafka: Kafka): Hono {
   const routes = new Hono()
   routes.get('/rebalance', async (context) => context.json(await plan(kafka.cluster)))
   routes.post('/rebalance', async (context) => {
-    const { moves } = await body(context, seenPlan)
+    const rules = { ...authorizedRules(() => requireAlter(kafka.cluster)), maxValues: maxItemsOf(context) }
+    const { moves } = await body(context, seenPlan, rules)
     const current = new Map(
       (await assignments(kafka.cluster)).map((entry) => [partitionKey(entry), entry.replicas.join()]),
     )
@@ -72,6 +76,11 @@ async function admit(cluster: Cluster, moves: readonly Move[]): Promise<void> {
         ? `This would ${rackLossText(rackLosses)}. To confirm that, run "samsa cluster rebalance --yes".`
         : undefined
   if (problem !== undefined) throw new HttpFailure(409, 'INVALID_REPLICA_ASSIGNMENT', problem)
+}
+
+async function requireAlter(cluster: Cluster): Promise<void> {
+  if (((await allowedClusterOperations(cluster, timeoutMs)) & (1 << operationCodes.alter)) === 0)
+    throw new ResponseError('CLUSTER_AUTHORIZATION_FAILED', '', null, { operation: 'alter' })
 }
 
 /** Returns the assignments as they will be after the reassignments in progress. Throws HttpFailure. */

@@ -27,6 +27,7 @@ import {
 import { decodeParameters, encodeWith, RecordSelector, warningsOf } from '../records/schemas.ts'
 import type { SearchField } from '../records/search.ts'
 import { eventType, jsonEventText, type StreamDeps, streamed, takeStreamSlot } from '../stream.ts'
+import { recordsFor, sendRecord } from '../write-access.ts'
 import type { RecordChunk } from '../../../client/consumer/fetched-batches.ts'
 
 const partition = v.optional(numberText(0, 1_000_000))
@@ -89,17 +90,16 @@ export function recordStreamRoutes(kafka: Kafka, streams: StreamDeps): Hono {
   })
   routes.post('/topics/:topic/records', async (context) => {
     const params = query(context, producing)
+    const topic = context.req.param('topic')
+    const bytes = await bodyBytes(context, recordsFor(kafka, topic))
     const key = await encodeWith(kafka, params.keySubject, params.key === undefined ? null : Buffer.from(params.key))
-    const value = await encodeWith(kafka, params.subject, await bodyBytes(context), params.message)
+    const value = await encodeWith(kafka, params.subject, bytes, params.message)
     const record = {
       key: key.bytes,
       value: value.bytes,
       ...(params.partition === undefined ? {} : { partition: params.partition }),
     }
-    return context.json(
-      { ...(await kafka.producer.send(context.req.param('topic'), record)), ...warningsOf(key, value) },
-      201,
-    )
+    return context.json({ ...(await sendRecord(kafka, topic, record)), ...warningsOf(key, value) }, 201)
   })
   return routes
 }

@@ -13,6 +13,7 @@ import { listing, listRecords } from '../records/listing.ts'
 import { checkPartition, only, rangesOf, readOnOwnClient } from '../records/reading.ts'
 import { decodeParameters, encodePlain, encodeWith, RecordSelector, warningsOf } from '../records/schemas.ts'
 import { streamed } from '../stream.ts'
+import { recordsFor, sendRecord } from '../write-access.ts'
 import { foreignNames } from './record-stream.ts'
 import type { AppBindings } from '../app-server.ts'
 import { reserveUntilClosed } from '../budget.ts'
@@ -56,7 +57,8 @@ export function recordRoutes(kafka: Kafka, stopped: AbortSignal): Hono {
     return context.body(match?.json ?? 'null', 200, { 'Content-Type': 'application/json' })
   })
   routes.post('/topics/:topic/records', async (context) => {
-    const { key, value, headers, ...options } = await body(context, newRecord)
+    const topic = context.req.param('topic')
+    const { key, value, headers, ...options } = await body(context, newRecord, recordsFor(kafka, topic))
     const encodedKey = await encodeWith(kafka, options.keySubject, bytesOfJson(key))
     const encodedValue =
       options.proto === undefined
@@ -70,7 +72,7 @@ export function recordRoutes(kafka: Kafka, stopped: AbortSignal): Hono {
       ...(options.partition === undefined ? {} : { partition: options.partition }),
       ...(options.timestamp === undefined ? {} : { timestamp: options.timestamp }),
     } satisfies ProducerRecord
-    const sent = await kafka.producer.send(context.req.param('topic'), record)
+    const sent = await sendRecord(kafka, topic, record)
     return context.json({ ...sent, ...warningsOf(encodedKey, encodedValue) }, 201)
   })
   return routes

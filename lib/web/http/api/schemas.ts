@@ -9,7 +9,7 @@ import {
 } from '../../../client/schemas/registry-client.ts'
 import { listSubjects, type SubjectSummary } from '../../../client/schemas/subject-list.ts'
 import { schemaTypes } from '../../../schema/types.ts'
-import { body } from '../input.ts'
+import { body, schemaRules } from '../input.ts'
 import type { Kafka } from '../kafka.ts'
 
 /** The number of versions whose text is included. Older versions are available from the registry's own routes. */
@@ -71,7 +71,7 @@ export function schemaRoutes({ registry }: Kafka): Hono {
   })
   routes.post('/schemas/:subject/preview', async (context) => {
     const subject = context.req.param('subject')
-    const schema = await body(context, newSchema)
+    const schema = await body(context, newSchema, schemaRules)
     const [check, existing, latest, config] = await Promise.all([
       registry.check(subject, schema),
       registry.lookUp(subject, schema),

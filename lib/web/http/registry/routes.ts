@@ -2,7 +2,7 @@
 import { Hono } from 'hono'
 import { KafkaError } from '../../../client/errors.ts'
 import { HttpFailure } from '../failure.ts'
-import { bodyBytes } from '../input.ts'
+import { bodyBytes, schemaRules } from '../input.ts'
 import type { Kafka } from '../kafka.ts'
 import type { HttpOptions } from '../types.ts'
 import { isRegistryRequest, registryResponse } from './requests.ts'
@@ -15,7 +15,7 @@ export function registryRoutes(options: HttpOptions, kafka: Kafka): Hono {
     if (!isRegistryRequest(options, context)) return next()
     const { pathname, search } = new URL(context.req.url)
     const method = context.req.method === 'HEAD' ? 'GET' : context.req.method
-    const request = { method, path: pathname + search, body: await bodyBytes(context) }
+    const request = { method, path: pathname + search, body: await bodyBytes(context, schemaRules) }
     if (options.console?.current.readOnly === true && !isRegistryRead(request))
       throw readOnlyFailure(options.console.current)
     const { status, body } = await forward(kafka, request).catch((error: unknown) => {

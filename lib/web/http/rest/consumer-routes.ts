@@ -10,7 +10,7 @@ import {
 } from '../../../client/admin/offsets.ts'
 import type { Millis } from '../../../common/ids.ts'
 import { timeOfText } from '../../../values/times.ts'
-import { body, numberText, query, whole } from '../input.ts'
+import { body, listRules, numberText, query, whole } from '../input.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import { RestConsumer } from './consumer.ts'
 import { RestFailure } from './failure.ts'
@@ -65,6 +65,7 @@ const subscription = v.looseObject({
   topics: v.optional(v.array(v.string())),
   topic_pattern: v.optional(v.nullable(v.string())),
 })
+const commit = v.looseObject({ offsets: v.optional(v.array(position)) })
 const reading = v.object({ timeout: v.optional(numberText(-1), '-1'), max_bytes: v.optional(numberText(-1), '-1') })
 
 const instance = '/:group/instances/:instance'
@@ -105,7 +106,7 @@ export function restConsumerRoutes(kafka: Kafka, instances: Instances): Hono {
 /** Adds the routes for subscriptions, assignments and positions. */
 function addTopicChoice(routes: Hono, kafka: Kafka, instances: Instances): void {
   routes.post(`${instance}/subscription`, async (context) => {
-    const request = await body(context, subscription)
+    const request = await body(context, subscription, listRules)
     rejectMisspelled(Object.keys(request), Object.keys(subscription.entries))
     const { topics = [], topic_pattern: pattern } = request
     await instances.get(context).subscribe(topics, pattern ?? undefined)
@@ -118,7 +119,7 @@ function addTopicChoice(routes: Hono, kafka: Kafka, instances: Instances): void 
   })
 
   routes.post(`${instance}/assignments`, async (context) => {
-    await instances.get(context).assign((await body(context, partitions)).partitions)
+    await instances.get(context).assign((await body(context, partitions, listRules)).partitions)
     return done(context)
   })
   routes.get(`${instance}/assignments`, (context) =>
@@ -127,7 +128,7 @@ function addTopicChoice(routes: Hono, kafka: Kafka, instances: Instances): void 
 
   routes.post(`${instance}/positions`, async (context) => {
     const consumer = instances.get(context)
-    const request = await body(context, seeking)
+    const request = await body(context, seeking, listRules)
     rejectMisspelled(Object.keys(request), Object.keys(seeking.entries))
     const { offsets, timestamps } = request
     if (!offsets && !timestamps) throw unprocessable('Expected "offsets" or "timestamps".')
@@ -139,7 +140,7 @@ function addTopicChoice(routes: Hono, kafka: Kafka, instances: Instances): void 
     ['end', latestTimestamp],
   ] as const) {
     routes.post(`${instance}/positions/${edge}`, async (context) => {
-      const queries = (await body(context, partitions)).partitions.map((entry) => ({ ...entry, timestamp }))
+      const queries = (await body(context, partitions, listRules)).partitions.map((entry) => ({ ...entry, timestamp }))
       instances.get(context).seek(await listOffsets(kafka.cluster, queries, timeoutMs))
       return done(context)
     })
@@ -190,7 +191,7 @@ function addReading(routes: Hono, instances: Instances): void {
   })
 
   routes.post(`${instance}/offsets`, async (context) => {
-    const { offsets, ...others } = await body(context, v.looseObject({ offsets: v.optional(v.array(position)) }))
+    const { offsets, ...others } = await body(context, commit, listRules)
     // A request without offsets commits all delivered records, which a client that names a position does not want.
     if (offsets === undefined && /"(topic|partition|offset)(s":\[[^\]]|")/i.test(JSON.stringify(others)))
       throw unprocessable('Expected {"offsets": [{"topic", "partition", "offset"}]}, or no body to commit all records.')
@@ -205,7 +206,7 @@ function addReading(routes: Hono, instances: Instances): void {
     return respond(context, [])
   })
   routes.get(`${instance}/offsets`, async (context) => {
-    const requested = (await body(context, partitions)).partitions
+    const requested = (await body(context, partitions, listRules)).partitions
     const committed = await instances.get(context).committed(requested)
     const offsets = committed.map(({ leaderEpoch: _, ...offset }) => offset)
     return respond(context, { offsets })

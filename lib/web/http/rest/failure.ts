@@ -13,8 +13,12 @@ export class RestFailure extends HttpFailure {
   }
 }
 
-/** Returns the code for a Kafka error: 50003 if it is retriable, otherwise 50002. */
+/** The code of a request or a record for which the user lacks a permission. */
+export const deniedCode = 40301
+
+/** Returns the code for a Kafka error of a request or of a record. The code 50003 means that it is retriable. */
 export function kafkaCode(error: unknown): number {
+  if (failureOf(error)?.status === 403) return deniedCode
   return isTransient(error) ? 50003 : 50002
 }
 
@@ -25,6 +29,6 @@ export function restFailureOf(error: unknown): RestFailure | undefined {
   if (failure === undefined) return undefined
   const { status, message } = failure
   if (failure.error === 'UNKNOWN_TOPIC_OR_PARTITION') return new RestFailure(404, 40401, 'Topic not found.')
-  if (status === 403) return new RestFailure(403, 40301, message)
+  if (status === 403) return new RestFailure(403, deniedCode, message)
   return status < 500 ? new RestFailure(status, status, message) : new RestFailure(500, kafkaCode(error), message)
 }

@@ -1,8 +1,10 @@
 /** Parses a produce request of the REST Proxy API. A request is rejected unless all of it can be stored. */
 import { isUtf8 } from 'node:buffer'
 import type { ProducerRecord } from '../../../client/producer/producer.ts'
-import { describeJsonError } from '../../../common/json-syntax.ts'
+import { checkJson } from '../../../common/json-syntax.ts'
 import { inPairs, partsOf } from '../../../common/json-text.ts'
+import { mapSteps, type Steps } from '../../../common/steps.ts'
+import { tooLarge } from '../input.ts'
 import { RestFailure } from './failure.ts'
 import { rejectMisspelled, unprocessable } from './fields.ts'
 import { type Format, typeOf } from './formats.ts'
@@ -18,29 +20,52 @@ type Fields = ReadonlyMap<string, string>
 
 const recordFields = ['key', 'value', 'partition', 'headers', 'timestamp']
 const schemaFields = ['key_schema', 'key_schema_id', 'value_schema', 'value_schema_id']
+/** Unknown fields are ignored, but each of them is compared with the known ones. */
+const maxFields = 200
 
-/** Returns the records of a request. Throws RestFailure. */
-export function recordsOf(bytes: Buffer, format: Format | 'unnamed', to: Destination): readonly ProducerRecord[] {
+/** Returns the records of a request, which may have `maxItems` records and headers in total. Throws HttpFailure. */
+export function* recordsOf(
+  bytes: Buffer,
+  format: Format | 'unnamed',
+  to: Destination,
+  maxItems: number,
+): Steps<readonly ProducerRecord[]> {
   if (!isUtf8(bytes)) throw new RestFailure(400, 400, 'The body is not valid UTF-8.')
   const body = bytes.toString()
-  try {
-    JSON.parse(body)
-  } catch {
-    throw new RestFailure(400, 400, `The body is not JSON: ${describeJsonError(body)}.`)
-  }
+  const checked = yield* checkJson(body)
+  if (typeof checked === 'string') throw new RestFailure(400, 400, `The body is not JSON: ${checked}.`)
   const fields = /^\s*\{/.test(body) ? fieldsOf(body) : new Map<string, string>()
+  yield
+  let itemsLeft = maxItems
+  const itemsOf = (list: string): readonly string[] => {
+    const items = partsOf(list, itemsLeft + 1)
+    itemsLeft -= items.length
+    if (itemsLeft < 0) throw tooLarge(`${maxItems} records and headers`)
+    return items
+  }
   const list = fields.get('records') ?? ''
-  const texts = list.startsWith('[') ? partsOf(list) : []
+  const texts = list.startsWith('[') ? itemsOf(list) : []
   if (texts.length === 0) throw unprocessable('records may not be empty: expected {"records": [{"value": …}]}.')
   rejectUnsupported(fields, to)
   const misplaced = ['key', 'partition', 'headers'].find((name) => valueOf(fields, name) !== undefined)
   if (misplaced !== undefined) throw unprocessable(`"${misplaced}" belongs in each record, and not next to "records".`)
-  return texts.map((text) => parseRecord(text, format, to))
+  const records: ProducerRecord[] = []
+  for (const text of texts) {
+    yield
+    if (!text.startsWith('{')) throw unprocessable('A record must be an object with a value.')
+    const own = fieldsOf(text)
+    const record = parseRecord(own, format, to)
+    const headers = own.get('headers') ?? 'null'
+    records.push(headers === 'null' ? record : { ...record, headers: yield* headersOf(headers, itemsOf) })
+  }
+  return records
 }
 
 function fieldsOf(object: string): Fields {
   const fields = new Map<string, string>()
-  for (const [quoted = '""', text = 'null'] of inPairs(partsOf(object))) {
+  const parts = partsOf(object, 2 * maxFields + 1)
+  if (parts.length > 2 * maxFields) throw unprocessable(`An object has more than ${maxFields} fields.`)
+  for (const [quoted = '""', text = 'null'] of inPairs(parts)) {
     const name = JSON.parse(quoted) as string
     if ((fields.get(name) ?? text) !== text) throw unprocessable(`The field ${quoted.slice(0, 50)} has two values.`)
     fields.set(name, text)
@@ -50,8 +75,12 @@ function fieldsOf(object: string): Fields {
 
 /** Returns the value of a field, or undefined if it is absent or null. */
 function valueOf(fields: Fields, name: string): unknown {
-  const text = fields.get(name)
-  return text === undefined ? undefined : ((JSON.parse(text) as unknown) ?? undefined)
+  return scalarOf(fields.get(name) ?? 'null') ?? undefined
+}
+
+/** Parses a value. An object or an array becomes `{}`, because no caller accepts one, and parsing it can be expensive. */
+function scalarOf(text: string): unknown {
+  return text.startsWith('{') || text.startsWith('[') ? {} : JSON.parse(text)
 }
 
 function rejectUnsupported(fields: Fields, { topic }: Destination): void {
@@ -61,9 +90,7 @@ function rejectUnsupported(fields: Fields, { topic }: Destination): void {
     throw unprocessable(`"${schema}" is not supported here. The route /topics/${topic}/records supports schemas.`)
 }
 
-function parseRecord(text: string, given: Format | 'unnamed', to: Destination): ProducerRecord {
-  if (!text.startsWith('{')) throw unprocessable('A record must be an object with a value.')
-  const fields = fieldsOf(text)
+function parseRecord(fields: Fields, given: Format | 'unnamed', to: Destination): ProducerRecord {
   const names = [...fields.keys()]
   rejectMisspelled(names, recordFields)
   rejectUnsupported(fields, to)
@@ -76,12 +103,11 @@ function parseRecord(text: string, given: Format | 'unnamed', to: Destination): 
   const [key, value] = [fields.get('key') ?? 'null', fields.get('value') ?? 'null']
   const format = given === 'unnamed' ? inferFormat([key, value]) : given
   const partition = partitionOf(valueOf(fields, 'partition'), to)
-  const [headers, timestamp] = [valueOf(fields, 'headers'), valueOf(fields, 'timestamp')]
+  const timestamp = valueOf(fields, 'timestamp')
   return {
     key: decodeData(key, format),
     value: decodeData(value, format),
     ...(partition !== undefined && { partition }),
-    ...(headers !== undefined && { headers: headersOf(headers) }),
     ...(timestamp !== undefined && { timestamp: timestampOf(timestamp) }),
   }
 }
@@ -96,15 +122,19 @@ function partitionOf(given: unknown, { partition }: Destination): number | undef
 }
 
 /** Accepts `key`, as Strimzi's bridge does, and `name`, as version 3 of Confluent's API does. */
-function headersOf(given: unknown): NonNullable<ProducerRecord['headers']> {
+function* headersOf(
+  list: string,
+  itemsOf: (list: string) => readonly string[],
+): Steps<NonNullable<ProducerRecord['headers']>> {
   const expected = 'headers must be a list such as [{"key": "trace", "value": "BASE64"}].'
-  if (JSON.stringify(given) === '{}') return []
-  if (!Array.isArray(given)) throw unprocessable(expected)
-  return given.map((header: Readonly<Record<string, unknown>> | null) => {
-    const { name, key = name, value = null } = header ?? {}
+  if (/^\{\s*\}$/.test(list)) return []
+  if (!list.startsWith('[')) throw unprocessable(expected)
+  return yield* mapSteps(itemsOf(list), (text) => {
+    const fields = text.startsWith('{') ? fieldsOf(text) : new Map<string, string>()
+    const [key, value] = [valueOf(fields, fields.has('key') ? 'key' : 'name'), valueOf(fields, 'value')]
     if (typeof key !== 'string') throw unprocessable(expected)
-    rejectMisspelled(Object.keys(header ?? {}), ['value'])
-    return { key, value: value === null ? null : fromBase64(value, 'The values of headers must be in base64.') }
+    rejectMisspelled([...fields.keys()], ['value'])
+    return { key, value: value === undefined ? null : fromBase64(value, 'The values of headers must be in base64.') }
   })
 }
 
@@ -131,18 +161,19 @@ function inferFormat(keyAndValue: readonly string[]): Format {
 function decodeData(json: string, format: Format): Buffer | null {
   if (json === 'null') return null
   if (format === 'json') return Buffer.from(json)
-  return fromBase64(JSON.parse(json), 'Keys and values must be in base64 with the binary format.')
+  return fromBase64(scalarOf(json), 'Keys and values must be in base64 with the binary format.')
 }
 
 /** Accepts both alphabets and missing padding, but no text whose decoding would drop bits. */
 function fromBase64(text: unknown, problem: string): Buffer {
-  if (typeof text === 'string') {
-    const bytes = Buffer.from(text, 'base64')
-    const normalized = text
-      .replace(/={1,2}$/, '')
+  if (typeof text === 'string' && /^[\w+/-]*={0,2}$/.test(text)) {
+    // Only an incomplete last group can drop bits, so the rest of a long text is not copied for the comparison.
+    const length = text.includes('=') ? text.indexOf('=') : text.length
+    const last = text
+      .slice(length - (length % 4), length)
       .replaceAll('+', '-')
       .replaceAll('/', '_')
-    if (bytes.toString('base64url') === normalized) return bytes
+    if (Buffer.from(last, 'base64').toString('base64url') === last) return Buffer.from(text, 'base64')
   }
   throw new RestFailure(422, 42206, problem)
 }

@@ -3,13 +3,10 @@ import { type Context, Hono } from 'hono'
 import { describeConfigs } from '../../../client/admin/configs.ts'
 import { partitionBounds } from '../../../client/admin/group-offsets.ts'
 import type { PartitionInfo } from '../../../client/cluster.ts'
-import { messageOf } from '../../../common/errors.ts'
-import type { ProducerRecord } from '../../../client/producer/producer.ts'
-import { bodyBytes } from '../input.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
-import { kafkaCode, RestFailure } from './failure.ts'
-import { plainType, sentFormat } from './formats.ts'
-import { recordsOf } from './produce-request.ts'
+import { RestFailure } from './failure.ts'
+import { plainType } from './formats.ts'
+import { produce } from './produce.ts'
 
 /** Creates the routes for topics and brokers. */
 export function restTopicRoutes(kafka: Kafka): Hono {
@@ -54,25 +51,6 @@ export function restTopicRoutes(kafka: Kafka): Hono {
     return respond(context, { beginning_offset: bounds?.start ?? null, end_offset: bounds?.end ?? null })
   })
   return routes
-
-  async function produce({ producer, cluster }: Kafka, context: Context, partition: number | undefined) {
-    const topic = context.req.param('topic') ?? ''
-    const format = sentFormat(context.req.header('content-type'))
-    const records = recordsOf(await bodyBytes(context), format, { topic, partition })
-    await cluster.topic(topic)
-    const send = (record: ProducerRecord) =>
-      producer.send(topic, record).then(
-        ({ partition: index, offset }) => ({ partition: index, offset, error_code: null, error: null }),
-        (error: unknown) => ({
-          partition: null,
-          offset: null,
-          error_code: kafkaCode(error),
-          error: messageOf(error),
-        }),
-      )
-    const offsets = await Promise.all(records.map(send))
-    return respond(context, { offsets, key_schema_id: null, value_schema_id: null })
-  }
 }
 
 /** Fetches a topic's current partitions. Throws ResponseError and ClientError. */
