@@ -115,6 +115,9 @@ function freeze(
 }
 
 function unknownKey(name: string): string {
+  const withoutMechanism = name.replace(/^(listener\.name\.[\w-]+)\.(?:oauthbearer|plain|scram-sha-\d+)\./, '$1.')
+  if (withoutMechanism !== name && overriddenConfig(withoutMechanism)?.effect === 'full')
+    return `${name}: this config cannot be set per mechanism; remove the mechanism, as in ${withoutMechanism}`
   const refusal = unlistedKey(name)?.refusal
   if (refusal !== undefined) return `${name}: ${refusal}; remove this key`
   return `unknown config "${name}"${suggestBrokerConfig(name)}`

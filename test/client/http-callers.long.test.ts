@@ -54,9 +54,8 @@ const callers = {
     JSON.stringify({ keys: [generateKeyPairSync('ed25519').publicKey.export({ format: 'jwk' })] }),
     async (url) => {
       const config = configOf({ 'sasl.oauthbearer.jwks.endpoint.url': url })
-      return (
-        (await listenerTokenKeys(config, 'X', { clock: systemClock, logger: silentLogger })(undefined)) !== undefined
-      )
+      const key = await listenerTokenKeys(config, 'X', { clock: systemClock, logger: silentLogger })(undefined)
+      return typeof key === 'object'
     },
   ],
   'samsa connect': ['{}', (url) => connectList({ url, timeout: 16.1 })],

@@ -180,6 +180,10 @@ t.test('conflicting configs are rejected', (t) => {
     ['listeners=A://:9092\nlistener.security.protocol.map=A:TLS', /A needs one of .*, not TLS/],
     ['listeners=CONTROLLER://:9093', /a broker needs a listener that is not in controller.listener.names/],
     ['advertised.listeners=OTHER://h:1', /OTHER is not among listeners/],
+    [
+      'listener.name.internal.oauthbearer.sasl.oauthbearer.expected.audience=kafka',
+      /remove the mechanism, as in listener\.name\.internal\.sasl\.oauthbearer\.expected\.audience$/m,
+    ],
     ['listener.name.internal.max.connections=5', /this config cannot be set per listener/],
     ['advertised.listeners=PLAINTEXT://0.0.0.0:9092', /needs a host that clients can connect to/],
     ['advertised.listeners=PLAINTEXT://h:0', /needs a port other than 0/],

@@ -9,6 +9,7 @@ interface Grant {
   readonly id: string
   readonly secret: string
   readonly scope: string | undefined
+  readonly audience?: string | undefined
 }
 
 const timeoutMs = 10_000
@@ -35,7 +36,7 @@ export function tokenProvider(grant: Grant, send: HttpSend): () => Promise<strin
 
 /** Requests a new token. `seconds` is its lifetime, or 0 if that is unknown. */
 export async function requestToken(
-  { url, id, secret, scope }: Grant,
+  { url, id, secret, scope, audience }: Grant,
   send: HttpSend,
 ): Promise<{ token: string; seconds: number }> {
   const { origin } = new URL(url)
@@ -46,7 +47,11 @@ export async function requestToken(
       Authorization: basicAuthorization(id, secret),
       'Content-Type': 'application/x-www-form-urlencoded',
     },
-    body: new URLSearchParams({ grant_type: 'client_credentials', ...(scope && { scope }) }).toString(),
+    body: new URLSearchParams({
+      grant_type: 'client_credentials',
+      ...(scope && { scope }),
+      ...(audience && { audience }),
+    }).toString(),
     timeoutMs,
   }).catch((error: unknown) => {
     if (!(error instanceof HttpError)) throw error

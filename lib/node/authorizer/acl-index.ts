@@ -126,6 +126,13 @@ function matchingPrefixes({ prefixed, prefixLengths }: TypeAcls, name: string): 
   return patterns
 }
 
+/** Whether the host of an ACL, which may be a subnet or `*`, covers a canonical address. */
+export function coversHost(aclHost: string, host: string): boolean {
+  const subnet = subnetBits(aclHost)
+  if (subnet !== undefined) return (addressBits(host) ?? '').startsWith(subnet)
+  return aclHost === anyName || canonicalHost(aclHost) === host
+}
+
 /** The ACLs of a pattern for this principal and host. */
 function aclsFor(pattern: PatternAcls, { principal, host }: Requester): Acl[] {
   let bits: Bits | undefined

@@ -13,11 +13,13 @@ import type { FindKey } from '../server/security/sasl/jwt.ts'
 
 /** A token with an unknown key id triggers a reload of the keys, but at most once in this interval. */
 const minRefreshMs: Millis = 10_000
+/** The backoff after a failed download. */
+const retryMs: Millis = 1000
 const fetchTimeoutMs: Millis = 5000
 
 type Keys = ReadonlyMap<string | undefined, KeyObject>
 
-/** Returns a key lookup that loads the keys when the first token needs them. */
+/** Returns a key lookup. If the listener accepts tokens, it starts to load the keys now. */
 export function listenerTokenKeys(
   config: BrokerConfig,
   listener: string,
@@ -28,22 +30,26 @@ export function listenerTokenKeys(
   const url = withoutCredentials(address)
   const refreshMs = own['sasl.oauthbearer.jwks.endpoint.refresh.ms']
   const jaas = config[explicit].get(`listener.name.${listener.toLowerCase()}.oauthbearer.sasl.jaas.config`) ?? ''
-  let keys: Promise<Keys> = Promise.resolve(new Map())
+  let keys: Keys = new Map()
+  let loading: Promise<void> | undefined
   let readAt = -Infinity
-  const refresh = (before: Keys): Promise<Keys> => {
+  let hasFailed = false
+  const load = async (): Promise<void> => {
+    try {
+      keys = parseKeys(await readKeySet(address, jaasOptions(jaas), logger), url, logger)
+      hasFailed = false
+    } catch (error) {
+      logger.error({ url, err: error }, 'cannot read the keys for OAUTHBEARER')
+      hasFailed = true
+    }
     readAt = clock.monotonic()
-    return readKeySet(address, jaasOptions(jaas), logger)
-      .then((text) => parseKeys(text, url, logger))
-      .catch((error: unknown) => {
-        logger.error({ url, err: error }, 'cannot read the keys for OAUTHBEARER')
-        return before
-      })
+    loading = undefined
   }
+  if (own['sasl.enabled.mechanisms'].includes('OAUTHBEARER')) loading = load()
   return async (id) => {
-    const loaded = await keys
-    const age = clock.monotonic() - readAt
-    if (age >= refreshMs || (age >= minRefreshMs && !loaded.has(id))) keys = refresh(loaded)
-    return (await keys).get(id)
+    const maxAgeMs = keys.has(id) ? refreshMs : hasFailed ? retryMs : Math.min(refreshMs, minRefreshMs)
+    if (clock.monotonic() - readAt >= maxAgeMs) await (loading ??= load())
+    return keys.get(id) ?? (hasFailed ? 'unavailable' : undefined)
   }
 }
 

@@ -48,7 +48,7 @@ export function bootstrapIn(properties: ClientProperties): string | undefined {
 /** The keys that take effect. The type of a store is detected, and the standard OAuth handlers are built in. */
 const supportedKeys: readonly RegExp[] = [
   /^(security\.protocol|sasl\.(mechanisms?|jaas\.config|username|password|login\.callback\.handler\.class))$/,
-  /^sasl\.oauthbearer\.(method|token\.endpoint\.url|scope|extensions|(client\.credentials\.)?client\.(id|secret))$/,
+  /^sasl\.oauthbearer\.(method|token\.endpoint\.url|scope|extensions|header\.urlencode|(client\.credentials\.)?client\.(id|secret))$/,
   /^(schema\.registry\.)?ssl\.((trust|key)store\.(location|password|type)|(ca|certificate|key)\.(location|pem))$/,
   /^(schema\.registry\.)?ssl\.(truststore\.certificates|keystore\.(key|certificate\.chain)|key\.password)$/,
   /^(schema\.registry\.)?(ssl\.endpoint\.identification\.algorithm|enable\.ssl\.certificate\.verification)$/,

@@ -42,7 +42,10 @@ function providerOf(own: Values, jaas: ClientProperties): OauthOptions['token'] 
       'Set clientId and clientSecret in sasl.jaas.config, or sasl.oauthbearer.client.id and sasl.oauthbearer.client.secret.',
     )
   const scope = own('scope') ?? jaas['scope'] ?? strimzi['scope']
-  return tokenProvider({ url, id, secret, scope }, senderWith({ ...strimzi, ...jaas }))
+  const isEncoded = own('header.urlencode')?.trim().toLowerCase() === 'true'
+  const encode = (text: string): string => (isEncoded ? new URLSearchParams([['', text]]).toString().slice(1) : text)
+  const grant = { url, id: encode(id), secret: encode(secret), scope, audience: strimzi['audience'] }
+  return tokenProvider(grant, senderWith({ ...strimzi, ...jaas }))
 }
 
 /** Returns an unsigned token, as Kafka's default login does for development. */

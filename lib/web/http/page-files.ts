@@ -1,6 +1,7 @@
 /** Serves the web UI's static files, which the build compiles from lib/web/page and places next to this module. */
 import { readFile } from 'node:fs/promises'
 import { Hono } from 'hono'
+import type { AppBindings } from './app-server.ts'
 import { isRegistryRequest } from './registry/requests.ts'
 import type { HttpOptions } from './types.ts'
 
@@ -40,7 +41,11 @@ export function pageRoutes(options: HttpOptions): Hono {
       const content = await readFile(new URL(file, folder))
       if (path !== '/' || options.console === undefined) return context.body(content, 200, { 'Content-Type': type })
       const body = `<body data-console="${encodeURIComponent(JSON.stringify(options.console))}">`
-      return context.body(content.toString().replace('<body>', body), 200, { 'Content-Type': type })
+      // The files have relative URLs, and a browser resolves them against the parent of a path without a final slash.
+      const { incoming } = context.env as AppBindings
+      const [, parent] = /^\/clusters\/([\w.%-]+)(?:\?|$)/.exec(incoming.url ?? '') ?? []
+      const page = content.toString().replaceAll('"page.', parent === undefined ? '"page.' : `"${parent}/page.`)
+      return context.body(page.replace('<body>', body), 200, { 'Content-Type': type })
     })
   return routes
 }

@@ -87,7 +87,10 @@ export class Sessions {
     const owners = [...this.#sessions.values()].filter(
       (other) => other.user.identity === user.identity && other.api.consumers.serves(url),
     )
-    return owners.find((other) => other.user.host === user.host) ?? owners.find(() => user.hasHostAcls?.() === false)
+    return (
+      owners.find((other) => other.user.host === user.host) ??
+      owners.find((other) => user.hasSameAclsAt?.(other.user.host ?? '') === true)
+    )
   }
 
   #sessionOf(user: AuthenticatedUser): Session {

@@ -81,8 +81,8 @@ export interface AuthenticatedUser {
   readonly expiresAt?: Timestamp | undefined
   /** Whether the same credentials are accepted without another check. */
   isCurrent(): boolean
-  /** Whether the user's permissions may depend on its address. */
-  hasHostAcls?(): boolean
+  /** Whether the same ACLs apply to the user at another address. */
+  hasSameAclsAt?(host: string): boolean
   /** Calls back when the user's sessions must end, until the returned function is called. */
   onRevoked?(revoked: () => void): (() => void) | undefined
   /** Connects to the cluster as the user, so that the user's ACLs apply. */

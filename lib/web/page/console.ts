@@ -7,11 +7,20 @@ const encoded = typeof document === 'undefined' ? undefined : document.body.data
 export const consoleSettings =
   encoded === undefined ? undefined : (JSON.parse(decodeURIComponent(encoded)) as ConsoleSettings)
 
+const profilePath = consoleSettings?.current.path ?? ''
+const scriptFolder = typeof document === 'undefined' ? '' : import.meta.url.replace(/^\w+:\/\/[^/]*|\/[^/]*$/g, '')
+
+/** The path under which a reverse proxy serves the web UI, or the empty string. */
+export const rootPath: string = scriptFolder.slice(
+  0,
+  scriptFolder.endsWith(profilePath) ? scriptFolder.length - profilePath.length : undefined,
+)
+
 /** The prefix of all requests. It names the profile, so an old tab cannot reach another cluster on the same port. */
-export const clusterPath: string = consoleSettings?.current.path ?? ''
+export const clusterPath: string = rootPath + profilePath
 
 /** Whether the server rejects changes, so that their controls are hidden. */
 export const isReadOnly: boolean = consoleSettings?.current.readOnly === true
 
 /** The end of a suggested command, without which that command might use another cluster. */
-export const profileFlag: string = clusterPath === '' ? '' : ` --profile ${consoleSettings?.current.name}`
+export const profileFlag: string = profilePath === '' ? '' : ` --profile ${consoleSettings?.current.name}`

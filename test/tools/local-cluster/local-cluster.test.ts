@@ -260,6 +260,8 @@ t.test('parses and formats log lines', (t) => {
     prettyLine(parseLine('{"level":50,"time":1,"msg":"x","err":{"stack":"Error: y\\n  at z"}}', 0), 1),
     /error x\n +Error: y\n +at z$/,
   )
+  const forged = JSON.stringify({ level: 30, time: 1, msg: 'denied a\nallowed', group: 'a\r\nb' })
+  assertMatch(t, prettyLine(parseLine(forged, 0), 1), /info {2}denied a\\nallowed group=a\\u000d\\nb$/)
   t.strictSame(
     parseLine('samsa: no', 7),
     { time: 7, text: 'samsa: no' },

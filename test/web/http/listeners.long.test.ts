@@ -49,9 +49,11 @@ function tokenOf(sub: string, seconds = 3600): string {
 const byToken = (user: string, seconds?: number) => ({ headers: { authorization: `Bearer ${tokenOf(user, seconds)}` } })
 
 /** Starts an identity provider with a private CA, and returns the settings that use it. */
-async function oauth(t) {
+async function oauth(t, provider = { isUp: true }) {
   const keys = JSON.stringify({ keys: [signer.publicKey.export({ format: 'jwk' })] })
-  const server = createServer(withKeys(keystore), (_, response) => response.end(keys))
+  const server = createServer(withKeys(keystore), (_, response) =>
+    response.writeHead(provider.isUp ? 200 : 503).end(keys),
+  )
   await once(server.listen(0, '127.0.0.1'), 'listening')
   t.teardown(() => server.close())
   return {
@@ -222,12 +224,27 @@ async function administeredCluster(t) {
   return { ...cluster, client, admin, acl }
 }
 
+t.test('a valid token is not called wrong while the keys of its provider are unavailable', skip, async (t) => {
+  const provider = { isUp: false }
+  const { nodes, at, lines } = await securedCluster(t, await oauth(t, provider))
+  await until('a broker has asked for the keys', () => lines.some(({ msg }) => msg.includes('cannot read the keys')))
+  const status = async () => (await at(2, byToken('admin'))('GET', '/topics')).status
+  t.equal(await status(), 503)
+  const sasl = { mechanism: 'OAUTHBEARER', token: () => tokenOf('admin') }
+  await assertRejects(t, connect(nodes[2].SASL_PLAINTEXT, { sasl }), { retriable: true })
+  provider.isUp = true
+  await until('the token is accepted', async () => (await status()) === 200)
+})
+
 t.test("host ACLs and the audit log see the caller's address", async (t) => {
   const { at, acl, lines } = await administeredCluster(t)
   const from = (localAddress: string) => at(2, { ...byPassword('app'), localAddress })
   await from('127.0.0.3')('POST', '/consumers/g', { name: 'c' })
   const consumerStatus = async () => (await from('127.0.0.2')('GET', '/consumers/g/instances/c/subscription')).status
   t.equal(await consumerStatus(), 200, 'a consumer follows its user to another address')
+  await acl('deny', 'everyone to read secrets from 10.0.0.9')
+  await acl('allow', 'app to read logs from 127.0.0.0/8')
+  t.equal(await consumerStatus(), 200, 'also if host ACLs treat both addresses alike')
   await acl('allow', 'app to idempotent-write cluster')
   await acl('deny', 'app to write payroll from 127.0.0.2')
   t.equal(await consumerStatus(), 404, 'unless that address may have other permissions')

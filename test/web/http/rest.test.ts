@@ -77,6 +77,11 @@ t.test('consumes and commits as a member of a group', async (t) => {
   const options = { name: 'c', format: 'json', 'auto.offset.reset': 'earliest', 'auto.commit.enable': 'false' }
   const created = await ask('POST', '/consumers/g', options, plain)
   t.strictSame(created.json, { instance_id: 'c', base_uri: `${url}/consumers/g/instances/c` })
+  for (const [name, value] of Object.entries({ 'x-forwarded-proto': 'https', forwarded: 'for=192.0.2.5;proto=https' }))
+    t.equal(
+      (await ask('POST', '/consumers/g', { name }, { ...plain, [name]: value })).json.base_uri,
+      `${url.replace('http:', 'https:')}/consumers/g/instances/${name}`,
+    )
   assertMatch(t, await ask('POST', '/consumers/g', options, plain), { status: 409, json: { error_code: 40902 } })
   const c = (method: string, path: string, body?: unknown) =>
     ask(method, `/consumers/g/instances/c${path}`, body, plain)

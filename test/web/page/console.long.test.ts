@@ -1,5 +1,7 @@
 /** Tests `samsa ui` with two profiles, one of which is read-only and has a separate registry. */
+import { once } from 'node:events'
 import { writeFile } from 'node:fs/promises'
+import { createServer, request } from 'node:http'
 import { join } from 'node:path'
 import t from 'tap'
 import { clientDeps } from '../../../lib/client/api/open-cluster.ts'
@@ -126,16 +128,33 @@ t.test('asks for --profile before it shares the credentials of the current profi
   assertMatch(t, await run('http --port 0'), { code: 2, stderr: /Add --profile tls/ })
 })
 
+/** Starts a reverse proxy that serves the web UI only under `/tools/samsa/`, and returns that URL. */
+async function underPrefix(t): Promise<string> {
+  const proxy = createServer((incoming, response) => {
+    const [, path] = /^\/tools\/samsa(\/.*)/.exec(incoming.url) ?? []
+    if (path === undefined) return void response.writeHead(404).end()
+    const sent = request(url + path, { method: incoming.method, headers: incoming.headers }, (answer) =>
+      answer.pipe(response.writeHead(answer.statusCode, answer.headers)),
+    )
+    incoming.pipe(sent.on('error', () => response.destroy()))
+    response.once('close', () => sent.destroy())
+  })
+  await once(proxy.listen(0, '127.0.0.1'), 'listening')
+  t.teardown(() => void proxy.close().closeAllConnections())
+  return `http://127.0.0.1:${proxy.address().port}/tools/samsa`
+}
+
 const chromium = findChromium()
 t.test(
-  'the web UI uses a .proto file, and switches clusters',
+  'the web UI uses a .proto file, and switches clusters, under the path prefix of a reverse proxy',
   { skip: !chromium && 'there is no Chromium' },
   async (t) => {
     const browser = await startChromium(chromium)
     t.teardown(() => browser.close())
     const page = await browser.newPage()
     page.setDefaultTimeout(120_000)
-    await page.goto(`${url}/#/topics/plain`)
+    const root = await underPrefix(t)
+    await page.goto(`${root}/#/topics/plain`)
     await page.getByText('Filter, columns, download').click()
     await page.getByLabel('Decode with a .proto file').setInputFiles(join(cwd, 'a.proto'))
     await page.getByText('{"amount":150}').waitFor()
@@ -156,5 +175,7 @@ t.test(
     await navigate(page, 'Schemas')
     await page.getByRole('link', { name: 'payments-value' }).waitFor()
     assertMatch(t, await page.title(), /– prod$/)
+    await page.goto(`${root}/clusters/prod#/topics`)
+    await page.getByRole('link', { name: 'payments' }).waitFor()
   },
 )

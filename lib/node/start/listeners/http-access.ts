@@ -15,6 +15,7 @@ import { protocolOf } from '../../../config/listener-configs.ts'
 import type { BrokerConfig } from '../../../config/resolve.ts'
 import type { SocketBudget } from '../../../io/socket-budget.ts'
 import type { AuthenticatedUser, Credentials, LocalNode, LogIn } from '../../../web/http/types.ts'
+import { coversHost } from '../../authorizer/acl-index.ts'
 import type { Authorizer } from '../../authorizer/authorizer.ts'
 import { canonicalHost } from '../../authorizer/host.ts'
 import { spellingsOf } from '../../authorizer/principal-spellings.ts'
@@ -133,10 +134,12 @@ export class HttpAccess {
       node: this.#nodeFor(caller),
       expiresAt: verified?.expiresAt,
       isCurrent: () => clock.monotonic() < trustedUntil && version === versionIn(this.#security),
-      hasHostAcls: () =>
-        [...this.#security.acls.values()].some(
+      hasSameAclsAt: (other) =>
+        [...this.#security.acls.values()].every(
           (acl) =>
-            acl.host !== anyName && (acl.principal === anyUser || spellingsOf(acl.principal).includes(principal)),
+            acl.host === anyName ||
+            coversHost(acl.host, host) === coversHost(acl.host, other) ||
+            !(acl.principal === anyUser || spellingsOf(acl.principal).includes(principal)),
         ),
       onRevoked: (revoked) =>
         view.parts.quorum?.subscribe((_, { security }) => {

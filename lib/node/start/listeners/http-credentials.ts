@@ -1,5 +1,6 @@
 /** Verifies the password or token of an HTTP client, with the SASL settings of a listener. */
 import type { SaslOptions } from '../../../client/api/client-options.ts'
+import { ClientError } from '../../../client/errors.ts'
 import type { Timestamp } from '../../../common/ids.ts'
 import { listenerConfig, plainUsers } from '../../../config/listener-configs.ts'
 import { type BrokerConfig, explicit } from '../../../config/resolve.ts'
@@ -21,7 +22,7 @@ export interface Verified {
   readonly expiresAt?: Timestamp | undefined
 }
 
-/** Verifies a secret. An invalid one is logged, and results in undefined after a delay. */
+/** Verifies a secret. An invalid one is logged, and results in undefined after a delay. Throws ClientError. */
 export type VerifySecret = (secret: Secret, remote: string) => Promise<Verified | undefined>
 
 /** Creates the verifier for the settings of a listener. */
@@ -53,6 +54,8 @@ export function secretVerifier(
   const checkToken = async ({ user, password: token }: Secret): Promise<Verified | string> => {
     const { verifyToken } = await import('../../server/security/sasl/jwt.ts')
     const step = await verifyToken(token, findKey, tokenRules(own), clock.now())
+    if (step.kind === 'refused' && step.isRetriable)
+      throw new ClientError('connect', `The token cannot be verified now, because ${step.why}.`)
     if (step.kind !== 'done') return step.kind === 'refused' ? step.why : 'invalid token'
     if (user !== undefined && user !== step.user) return 'token of another user'
     const sasl = { mechanism: 'OAUTHBEARER', token: () => token } as const

@@ -1,5 +1,6 @@
 /** The logger of a node: JSON lines, or coloured text for a terminal. */
 import type { Writable } from 'node:stream'
+import { singleLine } from '../../../common/single-line.ts'
 import { LogLimit } from '../../../common/log-limit.ts'
 import type { Logger } from '../../../common/deps.ts'
 import { isLoggerName, type LoggerName, type LogLevel, LogLevels } from '../../../common/log-levels.ts'
@@ -39,7 +40,13 @@ export async function createLogger(given: LoggerOptions): Promise<ControlledLogg
 
 async function prettyDestination(destination: Writable = process.stdout): Promise<LogDestination> {
   const { default: prettyStream } = await import('pino-pretty')
-  return prettyStream({ destination, colorize: true, ignore: 'hostname,pid', translateTime: 'SYS:HH:MM:ss.l' })
+  return prettyStream({
+    destination,
+    colorize: true,
+    ignore: 'hostname,pid',
+    translateTime: 'SYS:HH:MM:ss.l',
+    messageFormat: (line, key) => singleLine(String(line[key])),
+  })
 }
 
 /**

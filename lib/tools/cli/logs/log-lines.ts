@@ -1,6 +1,7 @@
 /** Formats the JSON log of a node (pino) as short lines. */
 import { styled, type Style } from '../shared/output.ts'
 import { clockTime } from '../../../common/quantities.ts'
+import { singleLine } from '../../../common/single-line.ts'
 
 /** A log line and its timestamp. */
 export interface LogLine {
@@ -58,8 +59,7 @@ function objectOf(text: string): Readonly<Record<string, unknown>> | undefined {
 }
 
 function textOf(value: unknown): string {
-  if (typeof value === 'string') return value
-  return JSON.stringify(value) ?? ''
+  return singleLine(typeof value === 'string' ? value : (JSON.stringify(value) ?? ''))
 }
 
 function errorText(err: unknown): string {
@@ -68,6 +68,6 @@ function errorText(err: unknown): string {
   const text = typeof stack === 'string' ? stack : textOf(message)
   return `\n${text
     .split('\n')
-    .map((line) => `${' '.repeat(13)}${line}`)
+    .map((line) => `${' '.repeat(13)}${singleLine(line)}`)
     .join('\n')}`
 }

@@ -91,7 +91,7 @@ export function restConsumerRoutes(kafka: Kafka, instances: Instances): Hono {
     const path = ['consumers', group, 'instances', name].map(encodeURIComponent).join('/')
     // The original URL has the prefix of the cluster, if the server has several.
     const [prefix = ''] = /^\/clusters\/[^/]+/.exec((context.env as AppBindings).incoming.url ?? '') ?? []
-    return respond(context, { instance_id: name, base_uri: `${new URL(context.req.url).origin}${prefix}/${path}` })
+    return respond(context, { instance_id: name, base_uri: `${originOf(context)}${prefix}/${path}` })
   })
   routes.delete(instance, async (context) => {
     await instances.remove(context)
@@ -101,6 +101,14 @@ export function restConsumerRoutes(kafka: Kafka, instances: Instances): Hono {
   addTopicChoice(routes, kafka, instances)
   addReading(routes, instances)
   return routes
+}
+
+/** Returns the origin at which the client reaches this server, which is HTTPS behind a proxy that terminates TLS. */
+function originOf({ req }: Context): string {
+  const isSecure =
+    /^\s*https\s*(,|$)/i.test(req.header('x-forwarded-proto') ?? '') ||
+    /^[^,]*\bproto="?https\b/i.test(req.header('forwarded') ?? '')
+  return isSecure ? `https://${req.header('host') ?? ''}` : new URL(req.url).origin
 }
 
 /** Adds the routes for subscriptions, assignments and positions. */

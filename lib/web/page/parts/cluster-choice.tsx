@@ -1,5 +1,5 @@
 /** The name and the access mode of the cluster, and the switch among the clusters of `samsa http`. */
-import { consoleSettings } from '../console.ts'
+import { consoleSettings, rootPath } from '../console.ts'
 import { linkTo } from '../route.ts'
 import { Badge } from './badge.tsx'
 
@@ -11,7 +11,7 @@ export function ClusterChoice({ view }: { readonly view: string }) {
     const path = select.value
     // The browser restores this page on back navigation, and it must then show its own cluster.
     select.value = current.path
-    location.assign(`${path}/${linkTo(view)}`)
+    location.assign(`${rootPath}${path}/${linkTo(view)}`)
   }
   return (
     <div class="cluster-choice">

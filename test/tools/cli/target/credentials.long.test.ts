@@ -85,6 +85,12 @@ async function tokens(t, { requests, path, ca, url }) {
     )
     t.strictSame(requests.splice(0), ['/token Basic dTpw grant_type=client_credentials&scope=s'])
   }
+  await optionsOf('/token', 'clientId="u:1" clientSecret="a+b c" oauth.audience="kafka"', {
+    'header.urlencode': 'true',
+  }).token()
+  t.strictSame(requests.splice(0), [
+    `/token Basic ${btoa('u%3A1:a%2Bb+c')} grant_type=client_credentials&audience=kafka`,
+  ])
   await assertRejects(t, optionsOf('/other', '', librdkafka).token(), /invalid_client/)
   assertThrows(t, () => optionsOf('/token', 'clientId="u"'), /no client secret/)
 }

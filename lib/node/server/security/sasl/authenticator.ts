@@ -160,7 +160,16 @@ export class SaslAuthenticator implements RequestDispatcher {
     if (step.kind === 'continue') return reply(header, step.message, 0)
     const { mechanism } = exchange
     const principal = step.kind === 'done' ? `User:${step.user}` : undefined
-    if (step.kind === 'refused') return this.#reject(exchange, connection, header, step.user, step.why, step.message)
+    // Clients give up after an error response, but reconnect if the connection is closed without one.
+    if (step.kind === 'refused')
+      return this.#reject(
+        exchange,
+        connection,
+        step.isRetriable ? undefined : header,
+        step.user,
+        step.why,
+        step.message,
+      )
     if (this.#session !== undefined && this.#session.principal !== principal)
       return this.#reject(exchange, connection, header, step.user, `was ${this.#session.principal}`, undefined)
     const lifetimeMs = this.#lifetimeMs(step.expiresAt)

@@ -16,6 +16,8 @@ export interface SaslFailure {
   readonly why: string
   /** A message for the client that replaces the generic one. */
   readonly message?: string
+  /** True if the credentials could not be checked, so the client must not be told that they are wrong. */
+  readonly isRetriable?: true
 }
 
 /**

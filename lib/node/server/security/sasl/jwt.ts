@@ -22,8 +22,11 @@ export interface TokenRules {
   readonly clockSkewMs: number
 }
 
-/** Finds the provider's key with this id, or resolves with undefined if there is none. */
-export type FindKey = (id: string | undefined) => Promise<KeyObject | undefined>
+/**
+ * Finds the provider's key with this id, or resolves with undefined if there is none. The result `unavailable` means
+ * that the keys could not be loaded.
+ */
+export type FindKey = (id: string | undefined) => Promise<KeyObject | 'unavailable' | undefined>
 
 /** HMAC is excluded because anyone who can verify a token could forge one, and "none" because it has no signature. */
 const algorithms = [
@@ -45,6 +48,8 @@ export async function verifyToken(
   if (header === undefined) return rejected(undefined, 'invalid token')
   const key = await findKey(typeof header.kid === 'string' ? header.kid : undefined)
   if (key === undefined) return rejected(undefined, 'token with an unknown key')
+  if (key === 'unavailable')
+    return { ...rejected(undefined, 'the keys of the identity provider are unavailable'), isRetriable: true }
   let claims: JWTPayload
   try {
     claims = await verifiedClaims(token, header, key, {
