@@ -1,6 +1,13 @@
-/** The authentication rules of an HTTP listener. Unless it has its own, it follows a client listener. */
+/** The HTTP authentication policy of a node. Unless the node has settings for HTTP, it follows a client listener. */
 import { listenerConfig, protocolOf } from './listener-configs.ts'
-import { authenticationListener, type BrokerConfig, explicit } from './resolve.ts'
+import {
+  authenticationListener,
+  type BrokerConfig,
+  explicit,
+  httpListener,
+  type HttpListenerSetting,
+  httpListenerSettings,
+} from './resolve.ts'
 
 /** The credentials that HTTP clients need. */
 export interface HttpSecurity {
@@ -13,26 +20,80 @@ export interface HttpSecurity {
   readonly allowsAnonymous: boolean
 }
 
-/** Returns the rules for the listener HTTP or HTTPS. A dedicated controller passes its brokers' listener. */
-export function httpSecurity(config: BrokerConfig, name: string, ofBrokers = ''): HttpSecurity {
-  const requiresCertificate = (listener: string): boolean =>
-    listenerConfig(config, config[explicit], listener)['ssl.client.auth'] === 'required'
-  const isSet = (key: string): boolean => config[explicit].has(`listener.name.${name.toLowerCase()}.${key}`)
-  const hasOwnSasl = isSet('sasl.enabled.mechanisms')
-  const hasOwnCertificates = name === 'HTTPS' && isSet('ssl.client.auth') && requiresCertificate(name)
-  const client = authenticationListener(config)?.name
-  const followed = client ?? ofBrokers
-  const followsSasl =
-    client === undefined ? (config['authorizer.class.name'] ?? '') !== '' : protocolOf(config, client).sasl
-  const followsCertificates = client !== undefined && protocolOf(config, client).tls && requiresCertificate(client)
-  // An own certificate requirement adds to the password that a client listener requires, and never replaces it.
-  const saslOf = hasOwnSasl ? name : followsSasl ? followed : undefined
-  const certificatesOf = hasOwnCertificates ? name : followsCertificates && !hasOwnSasl ? client : undefined
-  const isOpened = config['samsa.http.anonymous'] === 'allowed'
+/** The credentials that settings require, and the key that requires them if it is a key for HTTP. */
+interface Requirements extends Pick<HttpSecurity, 'saslOf' | 'certificatesOf'> {
+  readonly hasOwnSasl: boolean
+  readonly ownKey: string | undefined
+}
+
+const schemes = ['HTTPS', 'HTTP']
+const mechanismsKey = (scheme: string): string => `listener.name.${scheme.toLowerCase()}.sasl.enabled.mechanisms`
+const certificatesKey = 'listener.name.https.ssl.client.auth'
+
+/** Returns the rules of an HTTP port. A dedicated controller passes its brokers' listener. */
+export function httpSecurity(config: BrokerConfig, setting: HttpListenerSetting, ofBrokers = ''): HttpSecurity {
+  const anonymous = anonymousChoice(config, setting)
+  const ofScheme = requirements(config, [schemeOf(config, setting)], ofBrokers)
+  // Release 0.8.0 read only the keys of a port's own scheme. A port that this left open may have clients without
+  // credentials, so the node's policy closes it only once the operator has said so.
+  const { saslOf, certificatesOf, hasOwnSasl } =
+    isOpen(ofScheme) && anonymous === 'refused' ? requirements(config, schemes, ofBrokers) : ofScheme
   return {
     saslOf,
     certificatesOf,
-    hasOwnRules: hasOwnSasl || isOpened,
-    allowsAnonymous: isOpened || (saslOf ?? certificatesOf) === undefined,
+    hasOwnRules: hasOwnSasl || anonymous === 'allowed',
+    allowsAnonymous: anonymous === 'allowed' || isOpen({ saslOf, certificatesOf }),
+  }
+}
+
+/** Returns a sentence for each port that serves anyone, although the node has a key that requires authentication. */
+export function openHttpPorts(config: BrokerConfig): readonly string[] {
+  return httpPorts(config).flatMap((setting) => {
+    const { ownKey } = requirements(config, schemes, '')
+    const isIntended = ownKey === undefined || anonymousChoice(config, setting) !== undefined
+    if (isIntended || !httpSecurity(config, setting).allowsAnonymous) return []
+    const key = setting === 'samsa.http.listener' ? 'samsa.http.anonymous' : 'samsa.schema.registry.anonymous'
+    return `${setting} serves clients without credentials, because "${ownKey}" names another scheme: set ${key} to refused, or to allowed if that is intended`
+  })
+}
+
+/** Returns the settings of the HTTP ports that the node has. */
+export function httpPorts(config: BrokerConfig): readonly HttpListenerSetting[] {
+  return httpListenerSettings.filter((setting) => schemeOf(config, setting) !== '')
+}
+
+/** Returns HTTP or HTTPS, or the empty string if the node does not have that port. */
+export function schemeOf(config: BrokerConfig, setting: HttpListenerSetting): string {
+  const address = httpListener(config, setting)
+  return typeof address === 'object' ? address.name : ''
+}
+
+/** Returns the operator's decision about clients without credentials, or undefined if there is none. */
+function anonymousChoice(config: BrokerConfig, setting: HttpListenerSetting): string | undefined {
+  const own = setting === 'samsa.schema.registry.listener' ? config['samsa.schema.registry.anonymous'] : null
+  return own ?? (config[explicit].has('samsa.http.anonymous') ? config['samsa.http.anonymous'] : undefined)
+}
+
+function isOpen({ saslOf, certificatesOf }: Pick<HttpSecurity, 'saslOf' | 'certificatesOf'>): boolean {
+  return saslOf === undefined && certificatesOf === undefined
+}
+
+/** Returns the requirements that follow from the client listener, and from the keys of the given schemes. */
+function requirements(config: BrokerConfig, from: readonly string[], ofBrokers: string): Requirements {
+  const texts = config[explicit]
+  const requiresCertificate = (listener: string): boolean =>
+    listenerConfig(config, texts, listener)['ssl.client.auth'] === 'required'
+  const ownSasl = from.find((scheme) => texts.has(mechanismsKey(scheme)))
+  const hasOwnCertificates = from.includes('HTTPS') && texts.has(certificatesKey) && requiresCertificate('HTTPS')
+  const client = authenticationListener(config)?.name
+  const followsSasl =
+    client === undefined ? (config['authorizer.class.name'] ?? '') !== '' : protocolOf(config, client).sasl
+  const followsCertificates = client !== undefined && protocolOf(config, client).tls && requiresCertificate(client)
+  return {
+    saslOf: ownSasl ?? (followsSasl ? (client ?? ofBrokers) : undefined),
+    // An own certificate requirement adds to the password that a client listener requires, and never replaces it.
+    certificatesOf: hasOwnCertificates ? 'HTTPS' : followsCertificates && ownSasl === undefined ? client : undefined,
+    hasOwnSasl: ownSasl !== undefined,
+    ownKey: ownSasl === undefined ? (hasOwnCertificates ? certificatesKey : undefined) : mechanismsKey(ownSasl),
   }
 }

@@ -163,7 +163,7 @@ export const samsaConfigs = {
   'samsa.http.anonymous': define(
     'string',
     'refused',
-    'With `allowed`, an HTTP listener that authenticates its clients also serves requests without credentials, as the user ANONYMOUS. Set this while you enable security on a running cluster.',
+    'With `allowed`, an HTTP listener that authenticates its clients also serves requests without credentials, as the user ANONYMOUS. Set this while you enable security on a running cluster. If `refused` is set explicitly, the keys for HTTP authentication protect both ports, whatever their schemes.',
     { oneOf: ['refused', 'allowed'] },
   ),
   'samsa.http.allowed.hosts': define(
@@ -187,7 +187,13 @@ export const samsaConfigs = {
   'samsa.schema.registry.listener': define(
     'string',
     null,
-    'Address of an additional HTTP listener that serves only the schema registry, such as `http://0.0.0.0:8081`. It has the same authentication, keystore and allowed hosts as `samsa.http.listener`, which always serves the registry too.',
+    'Address of an additional HTTP listener that serves only the schema registry, such as `http://0.0.0.0:8081`. It has the same [authentication](http.md#authentication-and-access-control), keystore and allowed hosts as `samsa.http.listener`, which always serves the registry too.',
+  ),
+  'samsa.schema.registry.anonymous': define(
+    'string',
+    null,
+    'Replaces `samsa.http.anonymous` for the port of `samsa.schema.registry.listener`.',
+    { oneOf: ['refused', 'allowed'], importance: 'low' },
   ),
   'samsa.log.level': define('string', 'info', 'Minimum log level.', {
     oneOf: ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'],

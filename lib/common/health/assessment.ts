@@ -91,6 +91,7 @@ function warningFacts(
     inMaintenance: nodesInMaintenance(facts),
     losses: trends,
     disks: trends,
+    openPorts: trends.flatMap(({ nodeId, openPorts = [] }) => openPorts.map(({ reason }) => ({ nodeId, reason }))),
     rejections: trends.flatMap(({ rejections = [] }) => rejections),
     absences: absences.filter(({ nodeId }) => absent.some(({ id }) => id === nodeId)),
     revivals: new Map(absent.map((node) => [node.id, revivalOf(node, facts)])),

@@ -45,9 +45,11 @@ export interface ScrubFacts {
   readonly firstUnrepaired: string | null
 }
 
-interface PeerReport {
+interface ConfigReport {
   /** The cluster ids of this broker and of a peer, if they differ. */
   readonly clusterMismatch: string | null
+  /** The HTTP ports that serve anyone, although the broker's config requires authentication. */
+  readonly openPorts?: readonly { readonly reason: string }[]
 }
 
 /** A broker's responses about itself. Apache Kafka and earlier releases provide only some of them. */
@@ -61,7 +63,7 @@ export interface BrokerFacts {
   readonly verdicts: BrokerHealth | null
   readonly store: StoreEntry | null
   readonly trend:
-    | (DiskTrend & LossReport & PeerReport & Pick<WarningFacts, 'absences' | 'inMaintenance' | 'rejections'>)
+    | (DiskTrend & LossReport & ConfigReport & Pick<WarningFacts, 'absences' | 'inMaintenance' | 'rejections'>)
     | null
   readonly faults: readonly Fault[] | null
 }

@@ -6,6 +6,7 @@ import type { Millis, NodeId } from '../ids.ts'
 export interface Warning {
   readonly kind:
     | 'possibleLoss'
+    | 'openPort'
     | 'diskFilling'
     | 'longAbsence'
     | 'quorumInRack'
@@ -63,6 +64,8 @@ export interface WarningFacts {
   readonly disks: readonly DiskTrend[]
   /** The clients that brokers keep rejecting. */
   readonly rejections?: readonly ClientRejection[]
+  /** The HTTP ports that serve anyone, although their node's config requires authentication. */
+  readonly openPorts?: readonly { readonly nodeId: NodeId; readonly reason: string }[]
   /** Lower bounds for the time for which nodes have been down. A node may be listed once for each observer. */
   readonly absences: readonly { readonly nodeId: NodeId; readonly absentMs: Millis }[]
   /** The command that brings an absent node back, if it belongs to a local cluster. */

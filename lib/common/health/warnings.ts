@@ -3,7 +3,7 @@
  * problems, they do not make a cluster unhealthy.
  */
 import { type ClientRejection, reasonOf, rejectionText } from '../client-rejections.ts'
-import { enumeration } from '../enumeration.ts'
+import { enumeration, nodeNames } from '../enumeration.ts'
 import type { Millis, NodeId } from '../ids.ts'
 import { bytes, count, duration, plural } from '../quantities.ts'
 import { rackWarnings } from './rack-warnings.ts'
@@ -22,6 +22,7 @@ const maxNamedTopics = 3
 export function healthWarnings(facts: WarningFacts): readonly Warning[] {
   return [
     ...lossWarning(facts.losses),
+    ...openPortWarnings(facts),
     ...facts.disks.flatMap(diskWarning),
     ...absenceWarnings(facts),
     ...rackWarnings(facts),
@@ -43,6 +44,20 @@ export function lossWarning(reports: readonly LossReport[]): readonly Warning[] 
   const time = lossAgeMs < 60_000 ? 'less than a minute' : duration(lossAgeMs)
   const message = `${summary}${list}. No replica was known to be complete at an election ${time} ago. To survive a power loss, set log.flush.before.ack=true on all brokers.`
   return [{ kind: 'possibleLoss', nodes: [], summary, message, command: `samsa explain ${names[0] ?? 'TOPIC'}` }]
+}
+
+function openPortWarnings({ openPorts = [] }: WarningFacts): readonly Warning[] {
+  return [...new Set(openPorts.map(({ reason }) => reason))].map((reason) => {
+    const nodes = openPorts.flatMap((port) => (port.reason === reason ? port.nodeId : []))
+    const summary = `An HTTP port of ${nodeNames(nodes)} does not authenticate its clients`
+    return {
+      kind: 'openPort',
+      nodes,
+      summary,
+      message: `${summary}. ${reason}.`,
+      command: 'samsa node start --config FILE',
+    }
+  })
 }
 
 function diskWarning({ nodeId, freeBytes, observedMs, growthBytes, topics }: DiskTrend): readonly Warning[] {

@@ -1,17 +1,14 @@
 /** Finds security settings that do not mean what they mean in Kafka, or that can never apply. */
+import { httpPorts, httpSecurity, openHttpPorts } from '../../config/http-security.ts'
 import { listenerConfig, plainUsers, protocolOf } from '../../config/listener-configs.ts'
 import { type BrokerConfig, explicit, listenersOf } from '../../config/resolve.ts'
 import { parseSuperUsers } from '../../config/security-configs.ts'
+import { unreadKeys } from './unread-keys.ts'
 
 /** Returns one sentence for each such setting. */
 export function securityWarnings(config: BrokerConfig): readonly string[] {
-  const { client, peer } = listenersOf(config)
-  const known = ['HTTP', 'HTTPS', ...[...client, ...peer].map(({ name }) => name)]
+  const { client } = listenersOf(config)
   const ofKeys = [...config[explicit]].flatMap(([key, text]) => {
-    const [, listener] = /^listener\.name\.([^.]+)\.(?:ssl|sasl|[\w-]+\.sasl)\./.exec(key) ?? []
-    // A dedicated controller uses the settings of its brokers' listener for HTTP clients.
-    if (listener !== undefined && client.length > 0 && !known.includes(listener.toUpperCase()))
-      return `"${key}" has no effect, because this node has no listener ${listener.toUpperCase()}`
     if (key.endsWith('ssl.principal.mapping.rules') && /=\(?#|STREET=|\d\\?\.\d+=|\\\+[A-Z]+=/.test(text))
       return `"${key}" uses Kafka's spelling of a subject, which never matches: write subjects as in "emailAddress=ann@example.org,street=Main,CN=ann + OU=sales"`
     return []
@@ -19,7 +16,28 @@ export function securityWarnings(config: BrokerConfig): readonly string[] {
   const ofSuperUsers = parseSuperUsers(config['super.users'])
     .filter((principal) => !principal.startsWith('User:') || principal.includes(',User:'))
     .map((principal) => `"${principal}" in "super.users" can never match: write "User:NAME;User:NAME"`)
-  return [...ofKeys, ...ofSuperUsers, ...client.flatMap(({ name }) => listenerWarnings(config, name))]
+  return [
+    ...openHttpPorts(config),
+    ...schemeWarnings(config),
+    ...unreadKeys(config),
+    ...ofKeys,
+    ...ofSuperUsers,
+    ...client.flatMap(({ name }) => listenerWarnings(config, name)),
+  ]
+}
+
+/** Finds two HTTP ports that both authenticate, but differently. Clients may rely on either, so neither changes. */
+function schemeWarnings(config: BrokerConfig): readonly string[] {
+  const policies = httpPorts(config).flatMap((setting) => {
+    const { saslOf, certificatesOf, allowsAnonymous } = httpSecurity(config, setting)
+    const own = saslOf === undefined ? undefined : listenerConfig(config, config[explicit], saslOf)
+    return allowsAnonymous ? [] : JSON.stringify([own?.['sasl.enabled.mechanisms'].toSorted(), certificatesOf])
+  })
+  return new Set(policies).size > 1
+    ? [
+        '"samsa.http.listener" and "samsa.schema.registry.listener" require different credentials: give both the same scheme',
+      ]
+    : []
 }
 
 function listenerWarnings(config: BrokerConfig, listener: string): readonly string[] {

@@ -70,7 +70,7 @@ export function reportOpenListeners(config: BrokerConfig, logger: Logger): void 
 function warnOfOpenHttp(config: BrokerConfig, setting: HttpListenerSetting, logger: Logger): void {
   const http = httpListener(config, setting)
   if (typeof http !== 'object' || isLoopback(http)) return
-  const { allowsAnonymous, saslOf } = httpSecurity(config, http.name)
+  const { allowsAnonymous, saslOf } = httpSecurity(config, setting)
   const requiresAuthentication = !allowsAnonymous
   if (requiresAuthentication && (http.name === 'HTTPS' || saslOf === undefined)) return
   logger.warn(

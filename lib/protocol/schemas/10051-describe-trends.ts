@@ -30,5 +30,7 @@ export const describeTrends = api(10051, 'DescribeTrends', '0', '0+', {
     clusterMismatch: string('0+', { nullable: '0+', default: null, tag: 3 }),
     /** Some of the clients that the broker keeps rejecting. */
     rejections: array('0+', rejectionFields, { tag: 4 }),
+    /** A sentence for each HTTP port that serves anyone, although the broker's config requires authentication. */
+    openPorts: array('0+', { reason: string('0+') }, { tag: 5 }),
   },
 })

@@ -5,6 +5,7 @@ import { jaasOptions } from '../../../lib/config/jaas.ts'
 import { plainUsers } from '../../../lib/config/listener-configs.ts'
 import { configOf } from '../../../lib/config/resolve.ts'
 import { listedPasswords } from '../../../lib/node/server/security/sasl/plain.ts'
+import { standardAuthorizer } from '../../../lib/config/security-configs.ts'
 import { securityWarnings } from '../../../lib/node/security/setting-warnings.ts'
 import { AclIndex } from '../../../lib/node/authorizer/acl-index.ts'
 import { opensslCipherName } from '../../../lib/node/security/cipher-names.ts'
@@ -125,7 +126,13 @@ t.test('a JAAS password also works as 0.7.0 read it, unless its user is commente
 })
 
 t.test('a setting with another meaning than in Kafka, or without any, is reported by name', async (t) => {
-  const warningsOf = (settings) => securityWarnings(configOf({ listeners: 'SASL_SSL://127.0.0.1:0', ...settings }))
+  const secured = {
+    listeners: 'SASL_SSL://127.0.0.1:0,SSL://127.0.0.1:0',
+    'listener.name.ssl.ssl.client.auth': 'required',
+    'sasl.enabled.mechanisms': 'PLAIN',
+    'authorizer.class.name': standardAuthorizer,
+  }
+  const warningsOf = (settings) => securityWarnings(configOf({ ...secured, ...settings }))
   const reported = {
     'ssl.client.auth': 'required',
     'listener.name.outside.ssl.client.auth': 'required',

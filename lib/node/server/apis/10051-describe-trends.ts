@@ -5,6 +5,7 @@
 import { isToolClient } from '../../../common/client-faults.ts'
 import { isRepeated } from '../../../common/client-rejections.ts'
 import { errorCode } from '../../../common/errors.ts'
+import { openHttpPorts } from '../../../config/http-security.ts'
 import { describeTrends } from '../../../protocol/schemas/10051-describe-trends.ts'
 import { nodesInMaintenance } from '../../controller/broker-state.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
@@ -38,6 +39,7 @@ export function describeTrendsApi(services: Services): ApiHandler {
           .flatMap((client) => rejectionsOf(client, services, context).find(isRepeated) ?? [])
           .sort((a, b) => b.count - a.count)
           .slice(0, maxRejectedClients),
+        openPorts: openHttpPorts(services.config).map((reason) => ({ reason })),
         lossCount: losses.length,
         lossAgeMs: losses.reduce((least, { ageMs }) => Math.min(least, ageMs), losses[0]?.ageMs ?? 0),
         // The many partitions of internal topics would hide the user's partitions.

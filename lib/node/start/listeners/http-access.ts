@@ -10,9 +10,9 @@ import { connectorWithTls, connectTcp } from '../../../client/tcp.ts'
 import { type AclOperation, anyName, anyUser } from '../../../common/acls.ts'
 import { messageOf } from '../../../common/errors.ts'
 import type { Millis } from '../../../common/ids.ts'
-import { type HttpSecurity, httpSecurity } from '../../../config/http-security.ts'
+import { type HttpSecurity, httpSecurity, schemeOf } from '../../../config/http-security.ts'
 import { protocolOf } from '../../../config/listener-configs.ts'
-import type { BrokerConfig } from '../../../config/resolve.ts'
+import type { BrokerConfig, HttpListenerSetting } from '../../../config/resolve.ts'
 import type { SocketBudget } from '../../../io/socket-budget.ts'
 import type { AuthenticatedUser, Credentials, LocalNode, LogIn } from '../../../web/http/types.ts'
 import { coversHost } from '../../authorizer/acl-index.ts'
@@ -41,14 +41,14 @@ export class HttpAccess {
   /** Undefined if all clients have the same permissions, and therefore share `connect`. */
   readonly logIn: LogIn | undefined
   readonly connect: Connect
-  readonly #name: string
+  readonly #setting: HttpListenerSetting
   readonly #deps: AccessDeps
   readonly #authorizer: Authorizer | undefined
   readonly #verifiers = new Map<string, VerifySecret>()
 
-  constructor(name: string, deps: AccessDeps) {
+  constructor(setting: HttpListenerSetting, deps: AccessDeps) {
     const { config, view, sockets } = deps
-    this.#name = name
+    this.#setting = setting
     this.#deps = deps
     this.#authorizer = configuredAuthorizer(config, () => this.#security.acls)
     const { saslOf, certificatesOf, hasOwnRules } = this.#rules
@@ -66,7 +66,7 @@ export class HttpAccess {
   }
 
   get #rules(): HttpSecurity {
-    return httpSecurity(this.#deps.config, this.#name, this.#deps.view.clientListener)
+    return httpSecurity(this.#deps.config, this.#setting, this.#deps.view.clientListener)
   }
 
   async #authenticate({ secret, certificate, remote }: Credentials): Promise<AuthenticatedUser | undefined> {
@@ -89,7 +89,8 @@ export class HttpAccess {
     const caller = { principal, host: canonicalHost(remote), ...proof, provenVersion }
     const user = this.#userOf(caller, verified, checked)
     if (certificatesOf === undefined || hasCertificate || (allowsAnonymous && verified === undefined)) return user
-    const advice = this.#name === 'HTTPS' ? '' : ' Set samsa.http.listener=https://… to accept certificates.'
+    const isSecure = schemeOf(this.#deps.config, this.#setting) === 'HTTPS'
+    const advice = isSecure ? '' : ` Set ${this.#setting}=https://… to accept certificates.`
     return { ...user, missing: `A client certificate is required, as on the listener ${certificatesOf}.${advice}` }
   }
 

@@ -46,7 +46,7 @@ export async function bindHttp(
       import('./http-access.ts'),
     ])
     const accessDeps = { ...deps, config, view, peers, listeners, sockets: budget.sockets }
-    const { connect, logIn } = new HttpAccess(address.name, accessDeps)
+    const { connect, logIn } = new HttpAccess(setting, accessDeps)
     const access = { node: view, logIn, certificateOf: (socket: Socket) => principals.get(socket) }
     const allowedHosts = [...config['samsa.http.allowed.hosts'], address.host]
     const allowedOrigins = config['samsa.http.allowed.origins']
@@ -56,7 +56,7 @@ export async function bindHttp(
     const streamSlots = { free: Math.ceil(budget.sockets.limit / socketsPerStream) }
     return new HttpServer({ ...options, connectUrl }, { ...deps, connect, memory: budget.pools.http, streamSlots })
   }
-  const acceptor = address.name === 'HTTPS' ? new TlsAcceptor(httpsOptions(config, deps), deps) : undefined
+  const acceptor = address.name === 'HTTPS' ? new TlsAcceptor(httpsOptions(config, setting, deps), deps) : undefined
   const secure: Secure = (socket, ready) =>
     acceptor?.accept(socket, (secured, principal) => {
       principals.set(secured, principal)
@@ -80,10 +80,11 @@ export async function bindHttp(
  */
 function httpsOptions(
   config: BrokerConfig,
+  setting: HttpListenerSetting,
   { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
 ): TlsOptions {
   const own = serverTls(config, 'HTTPS', clock, logger, 'none')
-  const { certificatesOf } = httpSecurity(config, 'HTTPS')
+  const { certificatesOf } = httpSecurity(config, setting)
   if (certificatesOf === undefined) return own
   const clients = serverTls(config, certificatesOf, clock, logger, 'requested')
   let source: SecureContextOptions | undefined
