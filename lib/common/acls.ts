@@ -119,3 +119,11 @@ export const everyAcl: AclFilter = {
   operation: undefined,
   permission: undefined,
 }
+
+/** Returns advice if a principal is a subject as OpenSSL prints it by default, which no certificate is mapped to. */
+export function misspelledSubject(principal: string): string | undefined {
+  const isPrinted = /^User:(subject=|\/[A-Za-z]+=|[A-Za-z]+ = |[A-Za-z]+=.*[^\\], [A-Za-z]+=)/.test(principal)
+  return isPrinted
+    ? 'write a subject with its last part first and without added spaces, as in "CN=ann,O=Acme"'
+    : undefined
+}

@@ -40,3 +40,8 @@ export function certificatesIn(text: string): X509Certificate[] {
   const blocks = text.match(/-----BEGIN ((?:TRUSTED |X509 )?CERTIFICATE)-----[^-]*-----END \1-----/g) ?? []
   return blocks.map((block) => new X509Certificate(block))
 }
+
+/** Returns the subject of a certificate. Node.js returns undefined for one that has only alternative names. */
+export function subjectOf({ subject }: X509Certificate): string {
+  return (subject as string | undefined) ?? ''
+}

@@ -10,6 +10,7 @@ import { controllerOnlyConfigs } from './controller-configs.ts'
 import type { ConfigTexts } from './effective.ts'
 import { overriddenConfig, protocolNameOf } from './listener-configs.ts'
 import { isLoopback, type ListenerAddress, parseProtocolMap } from './listeners.ts'
+import { mappingProblems } from './principal-mapping.ts'
 import { type BrokerConfig, explicit, interBrokerListener, listenersOf, orderProblems, tolerated } from './resolve.ts'
 import { isTopicConfig, topicConfigs } from './topic-configs.ts'
 
@@ -31,6 +32,11 @@ export function auditConfig(config: BrokerConfig): ConfigAudit {
       ...dynamicOnlyProblems(config),
       ...interBrokerProblems(config),
       ...openPeerProblems(config),
+      ...[...config[explicit]].flatMap(([name, text]) =>
+        name.endsWith('ssl.principal.mapping.rules')
+          ? mappingProblems(text).map((problem) => `${name}: ${problem}`)
+          : [],
+      ),
       ...orderProblems(config, [
         ['group.consumer.min.session.timeout.ms', 'group.consumer.session.timeout.ms'],
         ['group.consumer.session.timeout.ms', 'group.consumer.max.session.timeout.ms'],

@@ -3,12 +3,13 @@
  * node. The signature alone is not enough, because clients may have certificates from the same CA.
  */
 import type { X509Certificate } from 'node:crypto'
-import { connect as connectPlain, type Socket, type TcpNetConnectOpts } from 'node:net'
+import { connect as connectPlain, isIP, type Socket, type TcpNetConnectOpts } from 'node:net'
 import { connect, type TLSSocket } from 'node:tls'
 import { serverNameOptions } from '../../common/address.ts'
 import type { Millis } from '../../common/ids.ts'
 import { LogLimit } from '../../common/log-limit.ts'
 import type { Clock, Logger } from '../../common/deps.ts'
+import { subjectOf } from '../../common/pem.ts'
 import { writeInSteps } from '../tls/write-in-steps.ts'
 import { TlsAcceptor, type TlsOptions } from '../tls/acceptor.ts'
 import type { PeerTransport } from './transport.ts'
@@ -17,6 +18,8 @@ import type { PeerTransport } from './transport.ts'
 export interface PeerTlsOptions extends TlsOptions {
   /** The principals of nodes whose certificate subject differs from this node's subject. */
   readonly nodes: readonly string[]
+  /** The hosts of the configured controllers, which identify a node whose certificate has no subject. */
+  readonly controllerHosts?: readonly string[]
   /** Whether to verify that a peer's certificate matches the host name that this node connects to. */
   readonly checksHost: boolean
   /**
@@ -114,20 +117,25 @@ export class TlsTransport implements PeerTransport {
   #closeUnlessNode(socket: TLSSocket): boolean {
     const own = socket.getX509Certificate()
     const other = socket.getPeerX509Certificate()
-    if (other !== undefined && socket.authorized && (other.subject === own?.subject || this.#isNamed(other)))
-      return true
-    this.#refuse(socket.remoteAddress ?? '?', `the certificate (${other?.subject ?? 'none'}) does not belong to a node`)
+    if (own !== undefined && other !== undefined && socket.authorized && this.#isNode(other, own)) return true
+    const name = other === undefined ? 'none' : subjectOf(other) || `no subject, ${other.subjectAltName ?? ''}`
+    this.#refuse(socket.remoteAddress ?? '?', `the certificate (${name}) does not belong to a node`)
     socket.destroy()
     return false
   }
 
-  /**
-   * Whether a certificate belongs to a listed node. Nodes also accept connections, so the certificate must allow server
-   * authentication, which it does implicitly if it has no extended key usage.
-   */
-  #isNamed({ subject, keyUsage: purposes }: X509Certificate): boolean {
-    const isForServers = (purposes as readonly string[] | undefined)?.includes(forServers) !== false
-    return isForServers && this.#options.nodes.includes(this.#options.principalOf(subject) ?? '')
+  /** Whether a certificate has this node's identity, or that of a listed node. An empty subject identifies nobody. */
+  #isNode(other: X509Certificate, own: X509Certificate): boolean {
+    const { nodes, principalOf, controllerHosts = [] } = this.#options
+    const subject = subjectOf(other)
+    if (subject === subjectOf(own) && (subject !== '' || other.subjectAltName === own.subjectAltName)) return true
+    // Nodes also accept connections, so the certificate must allow server authentication, which it does implicitly if
+    // it has no extended key usage.
+    if ((other.keyUsage as readonly string[] | undefined)?.includes(forServers) === false) return false
+    if (nodes.includes(principalOf(subject) ?? '')) return true
+    const covers = (host: string): boolean =>
+      (isIP(host) === 0 ? other.checkHost(host) : other.checkIP(host)) !== undefined
+    return subject === '' && subjectOf(own) === '' && controllerHosts.some(covers)
   }
 
   #refuse(remote: string, reason: string): void {

@@ -63,6 +63,8 @@ function readKeys(config: ListenerConfig): SecureContextOptions {
   const options: SecureContextOptions = {
     ...ownKeys(config),
     ...trusted(config),
+    // As in Java, every certificate of a truststore is a trust anchor, whether or not it is a root.
+    allowPartialTrustChain: true,
     ...protocolOptions(config),
   }
   try {

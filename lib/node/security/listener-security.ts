@@ -1,4 +1,5 @@
 /** Builds the TLS and SASL settings of a listener from its configs. */
+import { parseAddress } from '../../common/address.ts'
 import type { Clock, Logger, Random } from '../../common/deps.ts'
 import { LogLimit } from '../../common/log-limit.ts'
 import { type ListenerConfig, listenerConfig, plainUsers, protocolOf } from '../../config/listener-configs.ts'
@@ -13,7 +14,7 @@ import type { SaslExchange } from '../server/security/sasl/exchange.ts'
 import type { SaslOptions } from '../server/security/sasl/authenticator.ts'
 import { oauthExchange } from '../server/security/sasl/oauth.ts'
 import { clusterPasswords, listedPasswords, plainExchange } from '../server/security/sasl/plain.ts'
-import { distinguishedName, principalMapping } from '../server/security/principal-mapping.ts'
+import { distinguishedName, principalMapping } from '../../config/principal-mapping.ts'
 import { scramExchange } from '../server/security/sasl/scram.ts'
 import type { TlsOptions } from '../tls/acceptor.ts'
 import { KeyFiles } from './key-files.ts'
@@ -66,13 +67,16 @@ export function serverTls(
       `listener ${listener} requests client certificates, but trusts no CA.\n  Set ssl.truststore.location to the certificate of the CA that signs them.`,
     )
   const files = new KeyFiles(own, clock, logger)
-  const nameOf = mappingOf(own['ssl.principal.mapping.rules'])
+  const rules = own['ssl.principal.mapping.rules']
+  const nameOf = mappingOf(rules)
   return {
     keys: () => files.current,
     clientCertificate: certificate,
     principalOf: (subject) => {
       const name = nameOf(distinguishedName(subject))
-      return name === undefined ? undefined : `User:${name}`
+      // Only a rule that spells out this name makes a client anonymous. The subject of its certificate must not.
+      const isAnonymous = name === 'ANONYMOUS' && !rules.includes('/ANONYMOUS/')
+      return name === undefined || isAnonymous ? undefined : `User:${name}`
     },
   }
 }
@@ -100,7 +104,9 @@ export function peerTransport(
   const nodes = parseSuperUsers(config['samsa.peer.principals'] ?? config['super.users']).flatMap(spellingsOf)
   const checksHost = listenerConfig(config, config[explicit], listener)['ssl.endpoint.identification.algorithm'] !== ''
   const allowsPlaintext = config['samsa.peer.plaintext'] === 'allowed'
-  return new TlsTransport({ ...options, nodes, checksHost, allowsPlaintext }, { clock, logger })
+  const addresses = [...config['controller.quorum.voters'], ...config['controller.quorum.bootstrap.servers']]
+  const controllerHosts = addresses.flatMap((text) => parseAddress(text.replace(/^.*@/, ''))?.host ?? [])
+  return new TlsTransport({ ...options, nodes, controllerHosts, checksHost, allowsPlaintext }, { clock, logger })
 }
 
 /** Truncates a string for the log, because unauthenticated clients can send arbitrarily long strings. */

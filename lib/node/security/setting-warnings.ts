@@ -1,4 +1,5 @@
 /** Finds security settings that do not mean what they mean in Kafka, or that can never apply. */
+import { misspelledSubject } from '../../common/acls.ts'
 import { httpPorts, httpSecurity, openHttpPorts } from '../../config/http-security.ts'
 import { listenerConfig, plainUsers, protocolOf } from '../../config/listener-configs.ts'
 import { type BrokerConfig, explicit, listenersOf } from '../../config/resolve.ts'
@@ -13,15 +14,19 @@ export function securityWarnings(config: BrokerConfig): readonly string[] {
       return `"${key}" uses Kafka's spelling of a subject, which never matches: write subjects as in "emailAddress=ann@example.org,street=Main,CN=ann + OU=sales"`
     return []
   })
-  const ofSuperUsers = parseSuperUsers(config['super.users'])
-    .filter((principal) => !principal.startsWith('User:') || principal.includes(',User:'))
-    .map((principal) => `"${principal}" in "super.users" can never match: write "User:NAME;User:NAME"`)
+  const ofPrincipals = (['super.users', 'samsa.peer.principals'] as const).flatMap((key) =>
+    parseSuperUsers(config[key] ?? '').flatMap((principal) => {
+      const isList = !principal.startsWith('User:') || principal.includes(',User:')
+      const advice = isList ? 'write "User:NAME;User:NAME"' : misspelledSubject(principal)
+      return advice === undefined ? [] : `"${principal}" in "${key}" can never match: ${advice}`
+    }),
+  )
   return [
     ...openHttpPorts(config),
     ...schemeWarnings(config),
     ...unreadKeys(config),
     ...ofKeys,
-    ...ofSuperUsers,
+    ...ofPrincipals,
     ...client.flatMap(({ name }) => listenerWarnings(config, name)),
   ]
 }

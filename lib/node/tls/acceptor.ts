@@ -3,6 +3,7 @@ import type { Socket } from 'node:net'
 import { createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls'
 import { LogLimit } from '../../common/log-limit.ts'
 import type { Clock, Logger } from '../../common/deps.ts'
+import { subjectOf } from '../../common/pem.ts'
 import { writeInSteps } from './write-in-steps.ts'
 import { HandshakeQueue } from './handshake-queue.ts'
 
@@ -24,6 +25,10 @@ type Secured = (socket: TLSSocket, principal: string) => void
 
 /** Maximum number of log lines per minute for each reason. */
 const logLinesPerMinute = 10
+
+interface NativeContext {
+  setAllowPartialTrustChain?(): void
+}
 
 interface AcceptorDeps {
   readonly clock: Clock
@@ -49,6 +54,7 @@ export class TlsAcceptor {
       requestCert: options.clientCertificate !== 'none',
       rejectUnauthorized: options.clientCertificate === 'required',
     })
+    this.#allowPartialChains()
     this.#queue = new HandshakeQueue(clock, (socket) => this.#server.emit('connection', socket))
     const limit = new LogLimit(logLinesPerMinute)
     const logRejected = ({ authorizationError }: TLSSocket, remote: string | undefined): void => {
@@ -89,8 +95,11 @@ export class TlsAcceptor {
   /** Calls `secured` after the handshake. If it fails, the connection is closed. */
   accept(socket: Socket, secured: Secured): void {
     const keys = this.#options.keys()
-    if (keys !== this.#keys) this.#server.setSecureContext(keys)
-    this.#keys = keys
+    if (keys !== this.#keys) {
+      this.#keys = keys
+      this.#server.setSecureContext(keys)
+      this.#allowPartialChains()
+    }
     const address = addressOf(socket)
     socket.once('close', () => this.#handshakes.delete(address))
     // A half-close during the handshake ends the connection. After the handshake, such a client still gets its
@@ -119,11 +128,17 @@ export class TlsAcceptor {
     this.#queue.refund(socket)
   }
 
+  /** A server of Node.js 20 does not pass the option `allowPartialTrustChain` on to its context, as a client does. */
+  #allowPartialChains(): void {
+    const { _sharedCreds: shared } = this.#server as { readonly _sharedCreds?: { readonly context: NativeContext } }
+    if (this.#keys.allowPartialTrustChain === true) shared?.context.setAllowPartialTrustChain?.()
+  }
+
   /** Returns the client's principal. If certificates are optional, a client may send none, but not an untrusted one. */
   #principalOf(socket: TLSSocket): string | undefined {
-    const subject = socket.getPeerX509Certificate()?.subject
-    if (subject === undefined) return 'User:ANONYMOUS'
-    return socket.authorized ? this.#options.principalOf(subject) : undefined
+    const certificate = socket.getPeerX509Certificate()
+    if (certificate === undefined) return 'User:ANONYMOUS'
+    return socket.authorized ? this.#options.principalOf(subjectOf(certificate)) : undefined
   }
 }
 

@@ -63,6 +63,18 @@ t.test('names that can never match are reported', async (t) => {
     rules.map((rule) => whyIneffective({ ...acl, ...rule }) !== undefined),
     [true, true, true, false],
   )
+  const subjects = [
+    'O = Acme, CN = ann',
+    'O=Acme, CN=ann',
+    '/O=Acme/CN=ann',
+    'CN=ann,O=Acme',
+    'CN=a\\, b=c',
+    'CN=a + OU=b',
+  ]
+  t.strictSame(
+    subjects.map((subject) => whyIneffective({ ...acl, principal: `User:${subject}` }) !== undefined),
+    [true, true, true, false, false, false],
+  )
 })
 
 t.test('both spellings of a subject match its certificate, and no other', async (t) => {

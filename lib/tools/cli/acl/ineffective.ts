@@ -1,5 +1,5 @@
 /** Finds the ACLs that a cluster accepts, although they can never match. */
-import { type Acl, anyName } from '../../../common/acls.ts'
+import { type Acl, anyName, misspelledSubject } from '../../../common/acls.ts'
 import { addressBits, subnetBits } from '../../../common/subnets.ts'
 import { invalidInTopic } from '../../common/visible-text.ts'
 
@@ -11,5 +11,5 @@ export function whyIneffective({ principal, host, resourceType, resourceName, pa
   const isWildcard = patternType === 'literal' && resourceName === anyName
   if (resourceType === 'topic' && !isWildcard && invalidInTopic(resourceName) !== undefined)
     return 'no topic can have that name, and only a trailing "*" is a wildcard'
-  return undefined
+  return misspelledSubject(principal)
 }
