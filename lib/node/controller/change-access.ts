@@ -4,10 +4,10 @@
  */
 import { type Acl, operationCodes, resourceTypeCodes } from '../../common/acls.ts'
 import { ApiError } from '../../common/errors.ts'
-import { bool, codeOf, list, message, optional, text, type ValueOf } from '../../common/message.ts'
+import { bool, codeOf, list, message, optional, text, uint64, type ValueOf } from '../../common/message.ts'
 import { StandardAuthorizer } from '../authorizer/authorizer.ts'
 import { credentialVersion } from '../metadata/credential-version.ts'
-import { hasCredentials, type SecurityImage } from '../metadata/security-image.ts'
+import { existsSince, type SecurityImage } from '../metadata/security-image.ts'
 
 const permissionType = message({
   operation: [1, codeOf(operationCodes)],
@@ -30,6 +30,8 @@ export const accessType = message({
   isStoredUser: [5, bool],
   /** Set if the broker had no lease when it checked the password, which may have been replaced by then. */
   credentialVersion: [6, optional(text)],
+  /** See `StoredLogin.confirmedAt`. A user that was created at this offset or later is another user. */
+  loginOffset: [7, optional(uint64)],
 })
 
 export type Access = ValueOf<typeof accessType>
@@ -46,7 +48,7 @@ export function accessChecks(): (security: SecurityImage, access: Access | undef
     const authorizer = access.allowsWithoutAcls ? lenient : strict
     const isAllowed = (permission: Permission): boolean =>
       authorizer?.allows(access, permission.operation, permission) === true
-    const exists = !access.isStoredUser || hasCredentials(security, access.principal)
+    const exists = !access.isStoredUser || existsSince(security, access.principal, access.loginOffset ?? Infinity)
     const version = access.credentialVersion
     const isCurrent = version === undefined || version === credentialVersion(security, access.principal)
     if (exists && isCurrent && access.permissions.every(isAllowed)) return undefined

@@ -23,7 +23,7 @@ import type {
   PartitionChangeRecord,
   PartitionRecord,
 } from './records.ts'
-import { SecurityDraft } from './security-image.ts'
+import { SecurityDraft, userCreationExtension } from './security-image.ts'
 import { SuccessorsDraft } from './successors.ts'
 import { complete, forEachStep, type Steps } from '../../common/steps.ts'
 import { isLossyElection, type LossMark, lossMarkExtension, lossMarkOf } from './record-loss.ts'
@@ -58,7 +58,7 @@ export function* replayInSteps(image: MetadataImage, groups: Iterable<RecordGrou
 
 /** Creates the image of a snapshot that ends at `endOffset`. */
 export function* imageOf(records: Iterable<MetadataRecord>, endOffset: Offset, epoch: Epoch): Steps<MetadataImage> {
-  const draft = new Draft(emptyImage)
+  const draft = new Draft(emptyImage, endOffset - 1)
   yield* forEachStep(records, (record) => draft.apply(record))
   return draft.finish(endOffset, epoch).image
 }
@@ -84,6 +84,8 @@ export function applyPartitionChange(before: PartitionImage, change: PartitionCh
 /** An image under construction. */
 class Draft {
   readonly #base: MetadataImage
+  /** The last offset of the snapshot, if the records come from one. */
+  readonly #snapshotOffset: Offset | undefined
   /** Offset of the current or next entry. */
   endOffset: Offset
   epoch: Epoch
@@ -107,8 +109,9 @@ class Draft {
   readonly #deletedTopics: TopicImage[] = []
   readonly #changedConfigs = new Set<string>()
 
-  constructor(base: MetadataImage) {
+  constructor(base: MetadataImage, snapshotOffset?: Offset) {
     this.#base = base
+    this.#snapshotOffset = snapshotOffset
     this.endOffset = base.endOffset
     this.epoch = base.epoch
     this.#brokers = new MapDraft(base.brokers)
@@ -178,7 +181,7 @@ class Draft {
       case 'removeScramCredential':
       case 'clientQuota':
         this.#security ??= new SecurityDraft(this.#base.security)
-        return this.#security.apply(record)
+        return this.#security.apply(record, this.#snapshotOffset ?? this.endOffset)
       case 'noOp':
         return
       default:
@@ -284,6 +287,7 @@ class Draft {
   /** Skips the extensions of later releases. */
   #applyExtension(record: ExtensionRecord): void {
     if (record.name === lossMarkExtension) this.#markLoss(lossMarkOf(record))
+    else if (record.name === userCreationExtension) this.#security?.restoreCreation(record)
     else if (record.name === retryExtension)
       addRetry((this.#retriedCalls ??= new Map(this.#base.retriedCalls)), retryOf(record))
   }

@@ -62,7 +62,8 @@ export function accessOf({ security }: MetadataImage, origin: ChangeOrigin | und
   if (permissions.length === 0 && !isStoredUser) return undefined
   const allowsWithoutAcls = authorizer?.allowsWithoutAcls === true
   const credentialVersion = origin?.provisional?.credentialVersion
-  return { principal, host, permissions, allowsWithoutAcls, isStoredUser, credentialVersion }
+  const loginOffset = origin?.login?.confirmedAt()
+  return { principal, host, permissions, allowsWithoutAcls, isStoredUser, credentialVersion, loginOffset }
 }
 
 /** Addresses a client's change to the newest known controller. Returns undefined for any other request. */

@@ -36,6 +36,8 @@ export interface ChangeOrigin extends ClientChange {
   readonly host?: string | undefined
   /** True if the client has authenticated with a stored password, whose user may have been deleted since. */
   readonly isStoredUser?: boolean | undefined
+  /** The login of a stored user. See `StoredLogin`. */
+  readonly login?: { confirmedAt(): Offset } | undefined
   /** See `ProvisionalSession`. */
   readonly provisional?: { readonly credentialVersion: string | undefined } | undefined
   readonly authorizer?: Authorizer | undefined

@@ -1,5 +1,5 @@
 /** The messages with which a broker relays requests. An encoded request and its response travel as attachments. */
-import { bool, message, oneOf, optional, sint32, sint64, text, uint32, wordOf } from '../../common/message.ts'
+import { bool, message, oneOf, optional, sint32, sint64, text, uint32, uint64, wordOf } from '../../common/message.ts'
 import { messageCodec } from '../rpc/message-codec.ts'
 
 /** The limit for each kind of request, so that a storm of clients does not displace Raft on the same connection. */
@@ -15,6 +15,8 @@ const client = message({
   credentialVersion: [5, optional(text)],
   /** Whether the client has authenticated with a stored password. Release 0.8.0 and earlier ones omit it. */
   isStoredUser: [6, optional(bool)],
+  /** See `StoredLogin.confirmedAt`. Release 0.8.0 and earlier ones omit it. */
+  loginOffset: [7, optional(uint64)],
 })
 
 /** A request to the active controller, and the node that has made it. */

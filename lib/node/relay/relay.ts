@@ -27,11 +27,13 @@ export class Relay {
   forClients(peer: NodeId): RelayRequest {
     return (frame, connection) =>
       this.#slots.run(async () => {
-        const { principal, host, listener, remote, signal, provisional, isStoredUser } = connection
+        const { principal, host, listener, remote, signal, provisional, isStoredUser, login } = connection
         if (signal.aborted || connection.isAbandoned?.() === true) return 'close'
         markReached('a broker relays a request', peer)
         const client = { principal, host, listener, remote, credentialVersion: provisional?.credentialVersion }
-        const header = requestCodec.encode({ origin: { kind: 'client', ...client, isStoredUser } })
+        const header = requestCodec.encode({
+          origin: { kind: 'client', ...client, isStoredUser, loginOffset: login?.confirmedAt() },
+        })
         try {
           const response = await this.#askNode(peer, { header, attachments: [Buffer.from(frame)] }, timeoutMs)
           const { pauseMs } = responseCodec.decode(response.header)

@@ -1,5 +1,5 @@
 /** Handles the requests that other brokers relay to this node. */
-import type { Millis, NodeId } from '../../common/ids.ts'
+import type { Millis, NodeId, Offset } from '../../common/ids.ts'
 import { Later } from '../../io/later.ts'
 import type { Turns } from '../../io/turns.ts'
 import type { NodeQuorum } from '../quorum/quorum.ts'
@@ -17,7 +17,7 @@ interface RelayedDeps {
 }
 
 type Client = Pick<ConnectionContext, 'principal' | 'host' | 'listener' | 'remote' | 'isStoredUser'> &
-  ProvisionalSession
+  ProvisionalSession & { readonly loginOffset: Offset | undefined }
 
 /** The handler of the `relay` service. */
 export class RelayedRequests {
@@ -48,13 +48,14 @@ export class RelayedRequests {
     return { header: Buffer.from(response.header), attachments: [Buffer.concat(response.attachments)] }
   }
 
-  async #serve({ credentialVersion, ...client }: Client, frame: Buffer): Promise<Payload> {
+  async #serve({ credentialVersion, loginOffset, ...client }: Client, frame: Buffer): Promise<Payload> {
     await this.#deps.turns.next('relayed requests')
     let pauseMs: Millis = 0
     const finished = new AbortController()
     const dispatched = this.dispatcher?.dispatch(frame, {
       ...client,
       provisional: { credentialVersion },
+      login: loginOffset === undefined ? undefined : { confirmedAt: () => loginOffset },
       isRelayed: true,
       openedAt: Infinity,
       signal: finished.signal,

@@ -2,8 +2,10 @@
  * Sessions of authenticated users. Each user gets a separate API instance with its own cluster connections, so users
  * cannot see or use each other's resources. A node also separates a user's addresses, because ACLs can tell them apart.
  */
+import type { ServerResponse } from 'node:http'
 import type { HttpBindings } from '@hono/node-server'
 import type { Context, Hono } from 'hono'
+import type { Timer } from '../../common/deps.ts'
 import type { Millis } from '../../common/ids.ts'
 import { Api } from './api.ts'
 import { onClosed } from './budget.ts'
@@ -11,7 +13,7 @@ import { HttpFailure } from './failure.ts'
 import { Logins, parseAuthorization, unauthorized } from './logins.ts'
 import { nodeMetricsRoute } from './metrics/routes.ts'
 import { createApp } from './guard.ts'
-import type { AuthenticatedUser, HttpOptions, HttpDeps, LogIn } from './types.ts'
+import type { AuthenticatedUser, Credentials, HttpOptions, HttpDeps, LogIn } from './types.ts'
 
 /** An idle session is closed after this time, which exceeds the idle timeout of REST Proxy consumers. */
 const idleMs: Millis = 600_000
@@ -19,7 +21,7 @@ const sweepMs: Millis = 60_000
 /** Beyond this number, a new session replaces an unused one. */
 const keptSessions = 200
 const maxSessions = 1000
-/** The time in which a user who has deleted itself still gets the response. Brokers accept no further request. */
+/** The time in which a request still gets its response after its login has ended. Brokers accept no further request. */
 const lastResponseMs: Millis = 1000
 /** The longest delay that a timer supports. */
 const maxDelayMs: Millis = 2 ** 31 - 1
@@ -54,23 +56,21 @@ export class Sessions {
   async appFor(context: Context): Promise<Hono> {
     const { incoming, outgoing } = context.env as HttpBindings
     const { clock, logger } = this.#deps
-    const user = await this.#logins.userOf({
+    const credentials = {
       secret: parseAuthorization(context.req.header('authorization')),
       certificate: this.#options.certificateOf?.(incoming.socket),
       remote: incoming.socket.remoteAddress ?? '?',
-    })
+    }
+    const user = await this.#logins.userOf(credentials)
     if (user.missing !== undefined) {
       if (context.req.path !== '/metrics' || this.#options.isRegistryOnly === true) throw unauthorized(user.missing)
       return createApp(this.#options, logger).route('/', nodeMetricsRoute(user.node))
     }
     const session = this.#ownerOfConsumer(user, incoming.url ?? '') ?? this.#sessionOf(user)
-    const leftMs = Math.max((user.expiresAt ?? Infinity) - clock.now(), lastResponseMs)
     // Only GET opens a stream. Interrupting a change would leave its outcome unknown.
-    const expiry =
-      leftMs < maxDelayMs && incoming.method === 'GET' ? clock.after(leftMs, () => outgoing.destroy()) : undefined
+    if (incoming.method === 'GET') this.#endWithLogin(outgoing, credentials, user)
     session.requests++
     onClosed(outgoing, () => {
-      expiry?.cancel()
       session.requests--
       session.usedAt = clock.monotonic()
     })
@@ -79,6 +79,31 @@ export class Sessions {
 
   close(): void {
     for (const session of this.#sessions.values()) this.#remove(session).close()
+  }
+
+  /** Ends a response when its token expires, or when its credentials fail at the reauthentication limit. */
+  #endWithLogin(response: ServerResponse, credentials: Credentials, user: AuthenticatedUser): void {
+    const { clock } = this.#deps
+    const after = (ms: Millis, run: () => void): Timer | undefined =>
+      ms < maxDelayMs ? clock.after(Math.max(ms, lastResponseMs), run) : undefined
+    const expiry = after((user.expiresAt ?? Infinity) - clock.now(), () => response.destroy())
+    let next: Timer | undefined
+    let isOpen = true
+    const schedule = ({ reauthenticateAt = Infinity }: AuthenticatedUser): void => {
+      if (isOpen) next = after(reauthenticateAt - clock.monotonic(), reauthenticate)
+    }
+    const reauthenticate = (): void =>
+      void this.#logins.userOf(credentials).then(schedule, (error: unknown) => {
+        // Other failures, such as too many concurrent checks, say nothing about the credentials, so they are retried.
+        if (error instanceof HttpFailure && error.status === 401) response.destroy()
+        else schedule(user)
+      })
+    schedule(user)
+    onClosed(response, () => {
+      isOpen = false
+      expiry?.cancel()
+      next?.cancel()
+    })
   }
 
   /** Finds a REST Proxy consumer that the user has created from another address, as happens behind load balancers. */
@@ -100,9 +125,13 @@ export class Sessions {
     this.#makeRoom()
     const { clock } = this.#deps
     const api = new Api({ ...this.#options, node: user.node }, { ...this.#deps, ...user.client }, this.#token)
-    const unwatch = user.onRevoked?.(() => {
-      this.#remove(session).endStreams()
-      clock.after(lastResponseMs, () => api.close())
+    const unwatch = user.watch?.({
+      revoked: () => {
+        this.#remove(session).endStreams()
+        clock.after(lastResponseMs, () => api.close())
+      },
+      // No request can reach these consumers any more, but they would keep their partitions for minutes.
+      replaced: () => api.consumers.removeAll(),
     })
     const session: Session = { id, api, user, unwatch, usedAt: clock.monotonic(), requests: 0 }
     this.#sessions.set(id, session)

@@ -3,7 +3,7 @@ import type { Socket } from 'node:net'
 import type { PartitionDescription, TopicDescription } from '../../client/admin/partitions.ts'
 import type { ClientDeps } from '../../client/deps.ts'
 import type { Address } from '../../common/address.ts'
-import type { NodeId, Timestamp } from '../../common/ids.ts'
+import type { Millis, NodeId, Timestamp } from '../../common/ids.ts'
 import type { Logger } from '../../common/deps.ts'
 import type { StopVerdict } from '../../common/stop-safety.ts'
 import type { MetricFamily } from '../../common/metric-families.ts'
@@ -69,6 +69,14 @@ export interface Credentials {
 /** Authenticates a client. Resolves with undefined if its credentials are missing or, after a delay, wrong. */
 export type LogIn = (credentials: Credentials) => Promise<AuthenticatedUser | undefined>
 
+/** The reactions of a session to changes of its user. */
+export interface LoginWatcher {
+  /** Called when the user has been deleted, so that everything of the session must end. */
+  readonly revoked: () => void
+  /** Called when the session's password no longer authenticates new requests. */
+  readonly replaced: () => void
+}
+
 /** The resources of an authenticated user. */
 export interface AuthenticatedUser {
   /** Requests share a session if this and `host` are equal. */
@@ -79,12 +87,14 @@ export interface AuthenticatedUser {
   readonly missing?: string
   /** The expiry time of the user's token, at which its streams end. */
   readonly expiresAt?: Timestamp | undefined
+  /** The time on the monotonic clock at which an open stream must prove its credentials again. */
+  readonly reauthenticateAt?: Millis
   /** Whether the same credentials are accepted without another check. */
   isCurrent(): boolean
   /** Whether the same ACLs apply to the user at another address. */
   hasSameAclsAt?(host: string): boolean
-  /** Calls back when the user's sessions must end, until the returned function is called. */
-  onRevoked?(revoked: () => void): (() => void) | undefined
+  /** Reports changes of the user's credentials, until the returned function is called. */
+  watch?(watcher: LoginWatcher): (() => void) | undefined
   /** Connects to the cluster as the user, so that the user's ACLs apply. */
   readonly client: Pick<ClientDeps, 'connect' | 'login'>
   /** The local node, restricted to what the user may see. Undefined for `samsa http`. */

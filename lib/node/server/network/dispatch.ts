@@ -195,6 +195,7 @@ export class Dispatcher {
       authorizer,
       permissions: authorizer !== undefined && adminChanges.has(handler.schema.key) ? [] : undefined,
       isStoredUser: connection.isStoredUser,
+      login: connection.login,
       provisional: connection.provisional,
       usage,
       client,

@@ -8,6 +8,8 @@ import type { Millis } from '../../../common/ids.ts'
 import type { Clock, Logger, Timer } from '../../../common/deps.ts'
 import type { MemoryPool } from '../../../io/memory-pool.ts'
 import type { Turns } from '../../../io/turns.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { StoredLogin } from '../../metadata/stored-login.ts'
 import { TlsAcceptor, type TlsOptions } from '../../tls/acceptor.ts'
 import { type Delegation, delegationAccepted } from '../../../common/delegation.ts'
 import { BadFrames } from './bad-frames.ts'
@@ -66,8 +68,9 @@ export class Listener {
   /** Sockets that are waiting for `serve` or for a connection slot. */
   readonly #waiting = new Set<Socket>()
   readonly #connections = new Set<Connection>()
-  /** The principal of each connection that has authenticated with a password that the cluster stores. */
-  readonly #storedUsers = new Map<Connection, string>()
+  /** The login of each connection that has authenticated with a password that the cluster stores. */
+  readonly #logins = new Map<Connection, StoredLogin>()
+  #image: (() => MetadataImage) | undefined
   #sweep: Timer | undefined
   #onEmpty: (() => void) | undefined
 
@@ -103,8 +106,12 @@ export class Listener {
     })
   }
 
-  /** Must be called before the quotas admit connections. `sasl` is required if clients must authenticate. */
-  serve(dispatcher: Dispatcher, sasl?: SaslOptions): void {
+  /**
+   * Must be called before the quotas admit connections. `sasl` is required if clients must authenticate, and `image`
+   * returns the metadata in which their passwords are stored.
+   */
+  serve(dispatcher: Dispatcher, sasl?: SaslOptions, image?: () => MetadataImage): void {
+    this.#image = image
     assert(
       this.#options.requiresSasl !== true || sasl !== undefined,
       'a SASL listener needs SASL options, or it would admit every client',
@@ -162,13 +169,14 @@ export class Listener {
       this.#deps.quotas.admit(socket, () => {
         this.#waiting.delete(socket)
         const provisional = isStored ? deps.dispatcher.staleRequests?.authenticated(principal) : undefined
+        const login = isStored ? this.#newLogin(principal) : undefined
         const connection = new Connection(
           socket,
-          { listener, principal, host, provisional, isStoredUser: isStored, tcpSocket },
+          { listener, principal, host, provisional, isStoredUser: isStored, login, tcpSocket },
           deps,
         )
         this.#connections.add(connection)
-        if (isStored) this.#storedUsers.set(connection, principal)
+        if (login !== undefined) this.#logins.set(connection, login)
         if (isCurrent()) socket.write(delegationAccepted)
         else connection.destroy()
         return connection
@@ -181,13 +189,20 @@ export class Listener {
     return hasOwnRules || (this.#sasl?.mechanisms.has(mechanism) !== false && (hasCertificate || !needsCertificate))
   }
 
-  /** Closes the connections of deleted users. Requests in flight still get their responses, but stop waiting. */
-  disconnectDeleted(exists: (principal: string) => boolean): void {
-    for (const [connection, principal] of this.#storedUsers) {
-      if (exists(principal)) continue
-      this.#storedUsers.delete(connection)
+  #newLogin(principal: string): StoredLogin | undefined {
+    return this.#image && new StoredLogin(principal, this.#image)
+  }
+
+  /**
+   * Closes the connections of deleted users, even if their names exist again. Requests in flight still get their
+   * responses, but stop waiting.
+   */
+  disconnectDeleted(): void {
+    for (const [connection, login] of this.#logins) {
+      if (login.isValid()) continue
+      this.#logins.delete(connection)
       this.#deps.logger.info(
-        { principal, remote: connection.remoteAddress },
+        { principal: login.principal, remote: connection.remoteAddress },
         'closing connection: its user was deleted',
       )
       connection.end()
@@ -281,15 +296,16 @@ export class Listener {
     const { limits } = deps
     const dispatcher = new SaslAuthenticator(options, deps.dispatcher, {
       succeeded: (principal, mechanism) => {
-        if (options.storedMechanisms.includes(mechanism) && this.#connections.has(connection))
-          this.#storedUsers.set(connection, principal)
+        const login = options.storedMechanisms.includes(mechanism) ? this.#newLogin(principal) : undefined
+        if (login !== undefined && this.#connections.has(connection)) this.#logins.set(connection, login)
         this.#deps.unauthenticated.done(accepted)
         this.#tls?.authenticated(accepted)
         connection.limitFrames(limits.maxFrameBytes)
+        return login
       },
       failed: () => connection.end(),
     })
-    const connection = new Connection(
+    const connection: Connection = new Connection(
       socket,
       { listener: this.#options.name, principal: anonymous, tcpSocket: accepted },
       { ...deps, dispatcher, limits: { ...limits, maxFrameBytes: options.maxFrameBytes } },
@@ -299,7 +315,7 @@ export class Listener {
 
   #closed(connection: Connection): void {
     this.#connections.delete(connection)
-    this.#storedUsers.delete(connection)
+    this.#logins.delete(connection)
     this.#deps.quotas.closed(connection)
     if (this.#connections.size === 0) this.#onEmpty?.()
   }

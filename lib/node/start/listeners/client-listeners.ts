@@ -62,7 +62,7 @@ export async function bindListeners(
   const listeners: { readonly listener: Listener; readonly name: string }[] = []
   const endpoints: Endpoint[] = []
   let unsubscribe = (): void => undefined
-  let security = emptySecurity
+  let security = (): SecurityImage => emptySecurity
   const cut = (): void => {
     unsubscribe()
     for (const { listener } of listeners) listener.cut()
@@ -82,15 +82,20 @@ export async function bindListeners(
     clients,
     serve: (dispatcher, nodeId, quorum, throttling) => {
       quotas.throttleBy((ip) => throttling.connectionPauseMs(ip))
-      const findCredential = credentialsIn(() => quorum.image.security)
+      security = () => quorum.image.security
+      const findCredential = credentialsIn(security)
       for (const { listener, name } of listeners)
-        listener.serve(dispatcher, loginOptions(config, name, findCredential, { clock, random, logger }))
+        listener.serve(
+          dispatcher,
+          loginOptions(config, name, findCredential, { clock, random, logger }),
+          () => quorum.image,
+        )
       const applyLimits = limitUpdater(config, nodeId, { quotas, unauthenticated, logger })
+      let { credentials } = security()
       const apply = (image: MetadataImage): void => {
-        const { credentials } = security
-        security = image.security
-        if (security.credentials !== credentials)
-          for (const { listener } of listeners) listener.disconnectDeleted((user) => hasCredentials(security, user))
+        if (image.security.credentials !== credentials)
+          for (const { listener } of listeners) listener.disconnectDeleted()
+        credentials = image.security.credentials
         applyLimits(image)
       }
       unsubscribe = quorum.subscribe((_, image) => apply(image))
@@ -99,7 +104,7 @@ export async function bindListeners(
     serveDelegated: (socket, client) => {
       const named = listeners.find(({ name }) => name === client.listener)
       if (named === undefined) socket.destroy()
-      else named.listener.serveDelegated(socket, client, () => isCurrent(client, security))
+      else named.listener.serveDelegated(socket, client, () => isCurrent(client, security()))
     },
     disconnectOutside: (...args) => listeners.forEach(({ listener }) => listener.disconnectOutside(...args)),
     disconnectAll: () => listeners.forEach(({ listener }) => listener.disconnectAll()),

@@ -2,6 +2,7 @@
  * Authentication and authorization for the HTTP listener of a node. If Kafka clients must authenticate, HTTP clients
  * must too. The node reaches the brokers with the client's principal and address, so the same ACLs and quotas apply.
  */
+import { createHash } from 'node:crypto'
 import { checkServerIdentity } from 'node:tls'
 import { ClientError } from '../../../client/errors.ts'
 import { loginOf } from '../../../client/sasl.ts'
@@ -11,22 +12,22 @@ import { type AclOperation, anyName, anyUser } from '../../../common/acls.ts'
 import { messageOf } from '../../../common/errors.ts'
 import type { Millis } from '../../../common/ids.ts'
 import { type HttpSecurity, httpSecurity, schemeOf } from '../../../config/http-security.ts'
-import { protocolOf } from '../../../config/listener-configs.ts'
-import type { BrokerConfig, HttpListenerSetting } from '../../../config/resolve.ts'
+import { listenerConfig, protocolOf } from '../../../config/listener-configs.ts'
+import { type BrokerConfig, explicit, type HttpListenerSetting } from '../../../config/resolve.ts'
 import type { SocketBudget } from '../../../io/socket-budget.ts'
 import type { AuthenticatedUser, Credentials, LocalNode, LogIn } from '../../../web/http/types.ts'
 import { coversHost } from '../../authorizer/acl-index.ts'
 import type { Authorizer } from '../../authorizer/authorizer.ts'
 import { canonicalHost } from '../../authorizer/host.ts'
 import { spellingsOf } from '../../authorizer/principal-spellings.ts'
-import { hasCredentials, emptySecurity, type SecurityImage } from '../../metadata/security-image.ts'
+import { emptySecurity, type SecurityImage } from '../../metadata/security-image.ts'
 import { clusterResource } from '../../server/security/authorization.ts'
-import { credentialVersion } from '../../metadata/credential-version.ts'
 import { credentialsIn } from '../../server/security/sasl/credentials.ts'
 import type { LocalNodeView } from '../local-node.ts'
 import { configuredAuthorizer } from '../../security/authorizer.ts'
 import { type Caller, delegatedConnect, type DelegationDeps, failedChannel } from './delegated-connect.ts'
 import { secretVerifier, type Verified, type VerifySecret } from './http-credentials.ts'
+import { PasswordLogin } from './password-login.ts'
 import { type ListenerSecurityDeps, tlsOptions } from '../../security/listener-security.ts'
 
 const ownHost = '127.0.0.1'
@@ -71,7 +72,6 @@ export class HttpAccess {
 
   async #authenticate({ secret, certificate, remote }: Credentials): Promise<AuthenticatedUser | undefined> {
     const { saslOf, certificatesOf, hasOwnRules, allowsAnonymous } = this.#rules
-    const checked = this.#security
     const hasSecret = saslOf !== undefined && secret !== undefined
     const isStarting = this.#deps.view.parts.quorum === undefined
     const verify = async () => (hasSecret ? this.#verifierOf(saslOf)(secret, remote) : undefined)
@@ -85,33 +85,15 @@ export class HttpAccess {
       ? `User:${verified.user}`
       : ((saslOf === undefined ? certificate : undefined) ?? anonymous)
     const proof = { mechanism: verified?.sasl.mechanism, hasCertificate, hasOwnRules }
-    const provenVersion = verified?.isStored === true ? this.#versionProver(principal, checked, verify) : undefined
-    const caller = { principal, host: canonicalHost(remote), ...proof, provenVersion }
-    const user = this.#userOf(caller, verified, checked)
+    const { quorum } = this.#deps.view.parts
+    const matches = async (): Promise<boolean> => (await verify())?.isStored === true
+    const login = verified?.isStored === true && quorum ? new PasswordLogin(principal, quorum, matches) : undefined
+    const provenVersion = login && (() => login.provenVersion())
+    const user = this.#userOf({ principal, host: canonicalHost(remote), ...proof, provenVersion }, verified, login)
     if (certificatesOf === undefined || hasCertificate || (allowsAnonymous && verified === undefined)) return user
     const isSecure = schemeOf(this.#deps.config, this.#setting) === 'HTTPS'
     const advice = isSecure ? '' : ` Set ${this.#setting}=https://… to accept certificates.`
     return { ...user, missing: `A client certificate is required, as on the listener ${certificatesOf}.${advice}` }
-  }
-
-  /**
-   * A request may open connections long after its authentication, which this node may have made with old metadata.
-   * After a change of the credentials, brokers reject those connections unless the password still matches.
-   */
-  #versionProver(principal: string, checked: SecurityImage, verify: () => Promise<Verified | undefined>): () => string {
-    let proven = credentialVersion(checked, principal)
-    let tried = proven
-    return () => {
-      const current = credentialVersion(this.#security, principal)
-      if (current !== tried) {
-        tried = current
-        verify().then(
-          (verified) => verified?.isStored === true && (proven = current),
-          () => (tried = proven),
-        )
-      }
-      return proven
-    }
   }
 
   #verifierOf(listener: string): VerifySecret {
@@ -121,20 +103,21 @@ export class HttpAccess {
     return verifier
   }
 
-  #userOf(caller: Caller, verified: Verified | undefined, checked: SecurityImage): AuthenticatedUser {
-    const { view, clock, random } = this.#deps
-    const { principal, host, mechanism = '' } = caller
-    const isStored = caller.provenVersion !== undefined
-    const versionIn = (image: SecurityImage): string => (isStored ? credentialVersion(image, principal) : '')
-    const version = versionIn(checked)
-    const trustedUntil = clock.monotonic() + Math.min(trustMs, (verified?.expiresAt ?? Infinity) - clock.now())
+  #userOf(caller: Caller, verified: Verified | undefined, login: PasswordLogin | undefined): AuthenticatedUser {
+    const { config, clock, random } = this.#deps
+    const { principal, host } = caller
+    const limitMs = listenerConfig(config, config[explicit], this.#rules.saslOf ?? '')['connections.max.reauth.ms']
+    const lifetimeMs = verified !== undefined && limitMs > 0 ? limitMs : Infinity
+    const provenAt = clock.monotonic()
+    const trustedUntil = provenAt + Math.min(trustMs, lifetimeMs, (verified?.expiresAt ?? Infinity) - clock.now())
     return {
-      identity: `${mechanism} ${version} ${principal}`,
+      identity: `${secretIdOf(verified)} ${principal}`,
       host,
       client: { connect: this.#connectAs(caller), login: verified && loginOf(verified.sasl, random) },
       node: this.#nodeFor(caller),
       expiresAt: verified?.expiresAt,
-      isCurrent: () => clock.monotonic() < trustedUntil && version === versionIn(this.#security),
+      reauthenticateAt: provenAt + lifetimeMs,
+      isCurrent: () => clock.monotonic() < trustedUntil && login?.isCurrent !== false,
       hasSameAclsAt: (other) =>
         [...this.#security.acls.values()].every(
           (acl) =>
@@ -142,10 +125,7 @@ export class HttpAccess {
             coversHost(acl.host, host) === coversHost(acl.host, other) ||
             !(acl.principal === anyUser || spellingsOf(acl.principal).includes(principal)),
         ),
-      onRevoked: (revoked) =>
-        view.parts.quorum?.subscribe((_, { security }) => {
-          if (isStored && !hasCredentials(security, principal)) revoked()
-        }),
+      watch: (watcher) => login?.watch(watcher),
     }
   }
 
@@ -172,6 +152,16 @@ export class HttpAccess {
         logger.child({ name: 'audit' }).info({ principal, remote: host, api: 'HTTP', result: 'allowed', what }, what),
     )
   }
+}
+
+/**
+ * Returns the part of an identity that separates the sessions of one user. A request with a replaced password must not
+ * use the connections that the new password opens, whereas a renewed token continues its session.
+ */
+function secretIdOf(verified: Verified | undefined): string {
+  if (verified === undefined) return 'none'
+  const { sasl, isStored } = verified
+  return 'password' in sasl ? createHash('sha256').update(`${isStored} ${sasl.password}`).digest('base64') : 'token'
 }
 
 /** Returns a connector that counts its sockets. Without a descriptor, a connection fails and the client retries. */

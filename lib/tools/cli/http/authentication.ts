@@ -31,7 +31,7 @@ export function clusterLogin(bootstrap: readonly Address[], client: ClientDeps):
       identity,
       node: undefined,
       isCurrent: () => client.clock.monotonic() - checkedAt < trustMs,
-      onRevoked: (revoked) => {
+      watch: ({ revoked }) => {
         sessions.set(identity, revoked)
         return () => void sessions.delete(identity)
       },

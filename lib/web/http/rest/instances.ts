@@ -18,9 +18,13 @@ export class Instances {
 
   constructor(kafka: Kafka, stopped: AbortSignal) {
     this.#kafka = kafka
-    stopped.addEventListener('abort', () => {
-      for (const consumer of this.#byName.values()) void consumer.close().catch(() => undefined)
-    })
+    stopped.addEventListener('abort', () => this.removeAll())
+  }
+
+  /** Closes all instances, so that their groups reassign their partitions. */
+  removeAll(): void {
+    for (const consumer of this.#byName.values()) void consumer.close().catch(() => undefined)
+    this.#byName.clear()
   }
 
   get isEmpty(): boolean {

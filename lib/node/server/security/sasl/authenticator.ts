@@ -36,7 +36,8 @@ export interface SaslOptions {
 
 /** Callbacks through which the connection learns the result of its authentication. */
 export interface SaslOutcome {
-  succeeded(principal: string, mechanism: string): void
+  /** Returns the login if the cluster stores the user's password. */
+  succeeded(principal: string, mechanism: string): ConnectionContext['login']
   /** Must close the connection once the response is sent. */
   failed(): void
 }
@@ -53,6 +54,7 @@ interface Session {
   readonly mechanism: string
   readonly principal: string
   readonly provisional: ProvisionalSession | undefined
+  readonly login: ConnectionContext['login']
   readonly expiresAt: Millis
   /** The connection's context with this principal. It is created for the first request. */
   context?: ConnectionContext
@@ -91,6 +93,7 @@ export class SaslAuthenticator implements RequestDispatcher {
             ...connection,
             principal: session.principal,
             provisional: session.provisional,
+            login: session.login,
             isStoredUser: this.#options.storedMechanisms.includes(session.mechanism),
           }),
         )
@@ -179,8 +182,8 @@ export class SaslAuthenticator implements RequestDispatcher {
       principal: `User:${step.user}`,
       provisional: this.#dispatcher.staleRequests?.authenticated(`User:${step.user}`),
       expiresAt: lifetimeMs === 0 ? Infinity : this.#options.clock.monotonic() + lifetimeMs,
+      login: this.#outcome.succeeded(`User:${step.user}`, mechanism),
     }
-    this.#outcome.succeeded(this.#session.principal, mechanism)
     return reply(header, step.message, lifetimeMs)
   }
 

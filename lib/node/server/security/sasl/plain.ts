@@ -61,8 +61,8 @@ async function isPassword(lookUp: () => FoundCredential, password: string): Prom
   const [hash, length] = mechanism === 'SCRAM-SHA-256' ? (['sha256', 32] as const) : (['sha512', 64] as const)
   const salted = await derive(password, Buffer.from(salt, 'base64'), iterations, length, hash)
   const matches = timingSafeEqual(scramKeys(mechanism, salted).storedKey, Buffer.from(storedKey, 'base64')) && exists
-  // The user may have been deleted in the meantime.
-  return matches && lookUp().credential.storedKey === storedKey
+  // The user may have been deleted in the meantime, or the same password may have been stored with another salt.
+  return matches && (lookUp().credential.storedKey === storedKey || isPassword(lookUp, password))
 }
 
 /** Checks passwords against a fixed map of users. */
