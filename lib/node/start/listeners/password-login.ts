@@ -54,10 +54,13 @@ export class PasswordLogin {
     if (!this.#login.isValid()) return Promise.resolve(false)
     const version = this.#version
     if (version !== this.#attempt.version) {
-      const matches = this.#verify().then((isRight) => {
-        if (isRight && this.#login.isValid()) this.#proven = this.#version
-        return isRight
-      }, () => false)
+      const matches = this.#verify().then(
+        (isRight) => {
+          if (isRight && this.#login.isValid()) this.#proven = this.#version
+          return isRight
+        },
+        () => false,
+      )
       this.#attempt = { version, matches }
     }
     return this.#attempt.matches
