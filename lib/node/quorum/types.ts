@@ -37,7 +37,7 @@ export interface ChangeOrigin extends ClientChange {
   /** True if the client has authenticated with a stored password, whose user may have been deleted since. */
   readonly isStoredUser?: boolean | undefined
   /** The login of a stored user. See `StoredLogin`. */
-  readonly login?: { confirmedAt(): Offset } | undefined
+  readonly login?: { confirmedAt(): Offset; isValid?(): boolean } | undefined
   /** See `ProvisionalSession`. */
   readonly provisional?: { readonly credentialVersion: string | undefined } | undefined
   readonly authorizer?: Authorizer | undefined

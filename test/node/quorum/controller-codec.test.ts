@@ -269,6 +269,7 @@ t.test('every kind of request and response survives a round trip', (t) => {
         allowsWithoutAcls: true,
         isStoredUser: true,
         credentialVersion: run % 3 === 0 ? 'v' : undefined,
+        loginOffset: run % 3 === 1 ? run : undefined,
       }
       const change =
         run % 2 === 0

@@ -52,7 +52,7 @@ const byToken = (user: string, seconds?: number) => ({ headers: { authorization:
 async function oauth(t, provider = { isUp: true }) {
   const keys = JSON.stringify({ keys: [signer.publicKey.export({ format: 'jwk' })] })
   const server = createServer(withKeys(keystore), (_, response) =>
-    response.writeHead(provider.isUp ? 200 : 503).end(keys),
+    response.writeHead(provider.isUp ? 200 : 503).end(provider.keys ?? keys),
   )
   await once(server.listen(0, '127.0.0.1'), 'listening')
   t.teardown(() => server.close())
@@ -303,6 +303,30 @@ t.test('a user without ACLs neither sees nor changes anything, on any route', as
     lines.filter(({ principal, result }) => principal === 'User:guest' && result === 'allowed'),
     [],
   )
+})
+
+t.test('a consumer keeps its partitions with the same password, and releases them with another one', async (t) => {
+  const { at, client, admin, acl } = await administeredCluster(t)
+  await acl('allow', 'app to read group g')
+  const app = at(2, byPassword('app'))
+  await app('POST', '/consumers/g', { name: 'c' })
+  await app('POST', '/consumers/g/instances/c/subscription', { topics: ['payroll'] })
+  const poll = async () => (await app('GET', '/consumers/g/instances/c/records?timeout=50')).status
+  const members = async () => (await admin('GET', '/api/groups/g')).json.members?.length
+  await until('the consumer has joined', async () => (await poll()) === 200 && (await members()) === 1)
+  await setPassword(client, { name: 'app', password: 'app', salt: Buffer.alloc(16, 2) }, 60_000)
+  t.strictSame([await poll(), await members()], [200, 1])
+  await setPassword(client, { name: 'app', password: 'new', salt: Buffer.alloc(16, 3) }, 60_000)
+  await until('the consumer has left', async () => (await members()) === 0)
+})
+
+t.test('a stream ends at the reauthentication limit once the key of its token is withdrawn', skip, async (t) => {
+  const provider = { isUp: true, keys: undefined }
+  const limits = { 'connections.max.reauth.ms': '1000', 'sasl.oauthbearer.jwks.endpoint.refresh.ms': '1000' }
+  const { nodes } = await securedCluster(t, { ...(await oauth(t, provider)), ...limits })
+  const withdraw = () => void (provider.keys = '{"keys":[]}')
+  const stream = eventsUntil(`${nodes[2].url}/api/live`, withdraw, byToken('admin').headers)
+  await assertRejects(t, within('the stream ends', stream), /terminated/)
 })
 
 t.test('a replaced password opens nothing new, and a deleted user loses all access', async (t) => {

@@ -99,7 +99,7 @@ async function startSite(t, hasLimit: boolean) {
   if (process.env['PREVIOUS_SAMSA'] !== undefined)
     for (const verb of ['kill', 'start']) await output(`chaos ${verb} ${id}`)
   await output('topic create news --partitions 1')
-  for (const words of ['read news', 'create *', 'alter-configs news']) await output(`acl allow everyone to ${words}`)
+  for (const words of ['read news', 'create *']) await output(`acl allow everyone to ${words}`)
   await output('produce news', 'first')
   await output('user create operator', 'old\n')
   await output('acl allow operator to alter cluster')
@@ -161,9 +161,11 @@ async function checkState(t, site, state: string, hasLimit: boolean): Promise<vo
   const admin = site.admin()
   await Promise.all(users.map(({ name, steps }) => apply(admin, name, steps)))
   await meanwhile?.(admin, output)
+  // An isolated node may relay a change, and brokers and controllers up to 0.8.0 do not check its user.
+  const isChecked = fault !== 'isolate' || process.env['PREVIOUS_SAMSA'] === undefined
   const creations = users.flatMap(({ name, steps }, index) => {
     const topics = [{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }]
-    return steps.includes(null)
+    return isChecked && steps.includes(null)
       ? changing[index].request(createTopics, { topics, timeoutMs: limitMs }).catch(() => undefined)
       : []
   })
@@ -173,7 +175,9 @@ async function checkState(t, site, state: string, hasLimit: boolean): Promise<vo
   await apply(admin, 'barrier', ['old'])
   if (hasLimit) await sleep(reauthMs)
 
-  const expected = ({ kind, steps }) => survives(kind, steps, hasLimit)
+  // A snapshot of an earlier release does not tell a new password from a new user, so the node assumes the latter.
+  const isUncertain = meanwhile !== undefined && process.env['PREVIOUS_SAMSA'] !== undefined
+  const expected = ({ kind, steps }) => survives(kind, steps, hasLimit) && !(isUncertain && steps.length > 0)
   // A stream needs a moment for its proof, so the streams that must end at the limit are awaited first.
   for (const session of sessions)
     if (hasLimit && session.kind === 'HTTP stream' && !expected(session)) await session.serves('no such record')
@@ -181,7 +185,11 @@ async function checkState(t, site, state: string, hasLimit: boolean): Promise<vo
   for (const session of sessions)
     t.equal(await session.serves(`"value":"${state}"`), expected(session), `${session.kind}, ${session.name}`)
   await Promise.all(creations)
-  t.equal(await output('topic list -q'), 'news\n', 'no change of a deleted user has taken effect')
+  t.strictSame(
+    (await output('topic list -q')).trim().split('\n'),
+    ['news'],
+    'no change of a deleted user has taken effect',
+  )
 }
 
 // Both clusters spend most of their time waiting for leases and sessions.
