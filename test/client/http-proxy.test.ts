@@ -1,4 +1,4 @@
-/** The route of an outgoing request. The rows of the first table state the route that curl 7.88 takes. */
+/** The route of an outgoing request. The rows of the first table follow curl's conventions. */
 import t from 'tap'
 import { proxyFor } from '../../lib/client/http/proxy.ts'
 import { assertThrows } from '../support/assertions.ts'
@@ -30,8 +30,7 @@ const likeCurl = [
   ['http://192.0.2.5', except('192.0.2.5'), 'direct'],
   ['http://192.0.2.5', except('192.0.2.0/24'), 'direct'],
   ['http://192.0.2.5', except('192.0.2.128/25,192.0.2.0/33,2.5'), proxy],
-  ['http://[2001:db8::5]', except('2001:db8:0::5'), 'direct'],
-  ['http://[2001:db8::5]', except('2001:db8::/32'), 'direct'],
+  ['http://[2001:db8::5]', except('2001:db8::5'), 'direct'],
   ['http://[2001:db8::5]', except('2001:db9::/32,192.0.2.0/24'), proxy],
 ] as const
 
@@ -41,6 +40,9 @@ const unlikeCurl = [
   ['http://localhost:8083', { all_proxy: proxy }, 'direct'],
   ['http://127.0.0.2', { all_proxy: proxy }, 'direct'],
   ['http://[::1]', { all_proxy: proxy }, 'direct'],
+  // curl documents subnets for IPv6 too, but version 7.88 compares such addresses as text.
+  ['http://[2001:db8::5]', except('2001:db8:0::5'), 'direct'],
+  ['http://[2001:db8::5]', except('2001:db8::/32'), 'direct'],
   ['http://a.corp.test', except('*.corp.test'), 'direct'],
   ['https://a.test', except('a.test:443'), 'direct'],
   ['http://a.test', except('a.test:443'), proxy],

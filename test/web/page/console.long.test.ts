@@ -67,7 +67,8 @@ t.test('no route changes a read-only cluster, or reveals its credentials', async
       'schema list --json',
       'consume __consumer_offsets -e -f .',
     ])
-      texts.push(await output(`${line} --profile prod`))
+      // The last readers of a topic, and their ages, change with every read.
+      texts.push((await output(`${line} --profile prod`)).replace(/,"users":.*/, ''))
     return texts
   }
   const before = await state()
