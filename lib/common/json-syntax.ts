@@ -16,7 +16,6 @@ interface Problem {
 const space = /[ \t\r\n]*/y
 const literal = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null/y
 /** A part of a string's valid content. It is bounded, so that a long string takes several steps. */
-// oxlint-disable-next-line no-control-regex
 const stringPart = /(?:[^"\\\0-\x1f]{1,256}|\\(?:["\\/bfnrt]|u[\da-fA-F]{4})){0,1024}/y
 const tokensPerStep = 2048
 

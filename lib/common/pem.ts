@@ -42,6 +42,6 @@ export function certificatesIn(text: string): X509Certificate[] {
 }
 
 /** Returns the subject of a certificate. Node.js returns undefined for one that has only alternative names. */
-export function subjectOf({ subject }: X509Certificate): string {
-  return (subject as string | undefined) ?? ''
+export function subjectOf({ subject = '' }: Partial<X509Certificate>): string {
+  return subject
 }

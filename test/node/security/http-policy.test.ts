@@ -66,7 +66,7 @@ t.test('a key that nothing reads is reported with the reason', async (t) => {
   ])
 })
 
-t.test('`samsa status` reports an open port, and a node that is told to refuse closes both ports', async (t) => {
+t.test('`samsa status` reports an open port, and an explicit refusal closes a port', async (t) => {
   const registry = `http://127.0.0.1:${await freePort()}`
   const set = { [https]: 'SCRAM-SHA-512', 'samsa.schema.registry.listener': registry }
   const { ask, cluster } = await nodeWithHttp(t, { ...set, 'samsa.schema.registry.anonymous': 'refused' })

@@ -125,7 +125,7 @@ async function apply(admin: Cluster, name: string, steps: Steps): Promise<void> 
     else await setPassword(admin, { name, password, salt: randomBytes(16) }, limitMs)
 }
 
-/** Writes so much metadata that the controller deletes the log entries that an absent node has missed. */
+/** Writes enough metadata for the controller to delete the log entries that an absent node has missed. */
 async function forceSnapshot(admin: Cluster, output): Promise<void> {
   await Promise.all([1, 2, 3, 4, 5, 6, 7, 8].map((index) => apply(admin, String(index).repeat(10_000), ['old', null])))
   await until('a snapshot', async () => (await output('logs')).includes('metadata snapshot taken'), limitMs)
@@ -182,7 +182,10 @@ async function checkState(t, site, state: string, hasLimit: boolean): Promise<vo
   for (const session of sessions)
     if (hasLimit && session.kind === 'HTTP stream' && !expected(session)) await session.serves('no such record')
   await output('produce news', state)
-  for (const session of sessions)
+  // A replaced password opens no connection to a broker, so its stream lasts only if the fault has closed none.
+  const isDecided = (session) =>
+    fault === undefined || session.kind !== 'HTTP stream' || !session.steps.includes('new') || !expected(session)
+  for (const session of sessions.filter(isDecided))
     t.equal(await session.serves(`"value":"${state}"`), expected(session), `${session.kind}, ${session.name}`)
   await Promise.all(creations)
   t.strictSame(
