@@ -31,7 +31,7 @@ export class StoredLogin {
     const { endOffset, security } = this.#image()
     if (this.#isRevoked || endOffset === this.#confirmedAt) return !this.#isRevoked
     const version = credentialVersion(security, this.principal)
-    // A snapshot of an earlier release makes every user look new, but equal hashes show that the password is still valid.
+    // A snapshot of an earlier release makes every user look new, but equal hashes show that the password is valid.
     this.#isRevoked = version !== this.#version && !existsSince(security, this.principal, this.#confirmedAt)
     if (this.#isRevoked) return false
     this.#confirmedAt = endOffset

@@ -168,7 +168,7 @@ export class Dispatcher {
       return this.#failed(this.#begin(received), error)
     }
     await this.#turns.next(name)
-    // While it caught up, this broker may have learned of the user's deletion. Controllers up to 0.8.0 do not check that.
+    // This broker may have just learned of the user's deletion, which controllers up to 0.8.0 do not check.
     if (connection.login?.isValid?.() === false) return 'close'
     const reply = this.#route(received)
     return reply instanceof Later ? new Promise((resolve, reject) => reply.listen(resolve, reject)) : reply

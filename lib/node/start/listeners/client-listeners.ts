@@ -84,12 +84,8 @@ export async function bindListeners(
       quotas.throttleBy((ip) => throttling.connectionPauseMs(ip))
       security = () => quorum.image.security
       const findCredential = credentialsIn(security)
-      for (const { listener, name } of listeners)
-        listener.serve(
-          dispatcher,
-          loginOptions(config, name, findCredential, { clock, random, logger }),
-          () => quorum.image,
-        )
+      const saslOf = (name: string) => loginOptions(config, name, findCredential, { clock, random, logger })
+      for (const { listener, name } of listeners) listener.serve(dispatcher, saslOf(name), () => quorum.image)
       const applyLimits = limitUpdater(config, nodeId, { quotas, unauthenticated, logger })
       let { credentials } = security()
       const apply = (image: MetadataImage): void => {

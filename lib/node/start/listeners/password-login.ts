@@ -1,4 +1,4 @@
-/** The login of an HTTP client with a password that the cluster stores. Unlike a Kafka client, it opens connections later. */
+/** The stored password of an HTTP client, for which the node opens connections long after the authentication. */
 import { credentialVersion } from '../../metadata/credential-version.ts'
 import { StoredLogin } from '../../metadata/stored-login.ts'
 import type { Quorum } from '../../quorum/types.ts'

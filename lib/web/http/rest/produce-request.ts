@@ -78,7 +78,7 @@ function valueOf(fields: Fields, name: string): unknown {
   return scalarOf(fields.get(name) ?? 'null') ?? undefined
 }
 
-/** Parses a value. An object or an array becomes `{}`, because no caller accepts one, and parsing it can be expensive. */
+/** Parses a value. An object or an array becomes `{}`, because no caller accepts one, and parsing it is expensive. */
 function scalarOf(text: string): unknown {
   return text.startsWith('{') || text.startsWith('[') ? {} : JSON.parse(text)
 }

@@ -30,7 +30,7 @@ const failed = (error: unknown): Outcome => ({
 
 const unsent = failed(new ClientError('timeout', 'The record was not sent, because earlier records have timed out.'))
 
-/** Stores the records of a request. As in Confluent's proxy, the only failure of a record that sets the status is a denial. */
+/** Stores the records of a request. As in Confluent's proxy, only a denial of a record sets the status. */
 export async function produce(kafka: Kafka, context: Context, partition: number | undefined): Promise<Response> {
   const topic = context.req.param('topic') ?? ''
   const format = sentFormat(context.req.header('content-type'))
