@@ -18,6 +18,7 @@ export const administrationMutants: readonly Mutant[] = [
     name: 'revoked-password-relayed',
     about: 'a client of a stale broker can change the cluster with a revoked password',
     file: 'lib/node/server/network/stale-requests.ts',
-    edits: [['provisional.credentialVersion === undefined', 'true']],
+    // The broker and the controller both check a provisional session, so the bug is that the session is not marked.
+    edits: [['this.#isLeased ? undefined :', 'true ? undefined :']],
   },
 ]
