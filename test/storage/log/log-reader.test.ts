@@ -188,6 +188,18 @@ t.test('a small cached batch is not returned in place of a stored batch that doe
   t.strictSame(await basesOf(log.read(0, { ...everything, maxBytes: 300 })), [0])
 })
 
+t.test('a batch that is appended while a read loads its index page is not read from the disk', async (t) => {
+  const { log, index, journal } = hostedLog(pairsAt(0, 2, 4))
+  index.duringRead = () => {
+    index.duringRead = () => undefined
+    void log.append(pairsAt(6))
+    // The journal has not written the new batch yet.
+    journal.delete(4)
+  }
+  t.strictSame(await basesOf(log.read(0, everything)), [0, 2, 4])
+  t.strictSame(log.state.findings, [])
+})
+
 t.test('a change outside of a read does not restart it while its index page is loaded', async (t) => {
   const change = [({ state }) => state.raiseStart(1), ({ log }) => log.replace(8, 10, [])]
   await checkCombinations(t, { change }, async (row) => {
