@@ -1,5 +1,5 @@
 /**
- * The stored events of the metadata log, in pages of text. A node needs them only to answer questions about the past,
+ * The stored events of the metadata log, in pages of text. A node needs them only for queries about the past,
  * so nothing reads them at startup, and earlier releases ignore their table.
  */
 import type { IndexWriter } from '../index/index-writer.ts'

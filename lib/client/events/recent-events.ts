@@ -1,4 +1,4 @@
-/** The events for live views: those of the recent past, and then each new one. */
+/** Provides the recent events to live views, and then each new event. */
 import type { Millis, Offset } from '../../common/ids.ts'
 import { isHistoryUnsupported } from '../admin/history.ts'
 import type { Cluster } from '../cluster.ts'

@@ -190,7 +190,7 @@ export class EventHistory {
     if (page.from === offset || page.bytes >= pageBytes) this.#expire(timestamp)
   }
 
-  /** Deletes the oldest pages, but never the last one. The time is that of the log, so all nodes agree on it. */
+  /** Deletes the oldest pages, but never the last one. It uses the time of the log, on which all nodes agree. */
   #expire(now: Timestamp): void {
     let bytes = this.#pages.reduce((sum, page) => sum + page.bytes + overheadBytes, 0)
     for (let [oldest, next] = this.#pages; oldest !== undefined && next !== undefined; [oldest, next] = this.#pages) {

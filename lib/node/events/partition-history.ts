@@ -80,7 +80,7 @@ export class PartitionHistory {
   readonly #brokers = new Map<NodeId, BrokerStatus>()
   readonly #leaderSince = new Map<number, LogPosition>()
   readonly #isrSince = new Map<number, LogPosition>()
-  /** Most events are dropped again, so those of single partitions are only created for the result. */
+  /** Most events are dropped again, so events of single partitions are only created for the result. */
   #parts: { readonly offset: Offset; readonly count: number; events(): readonly PartitionEvent[] }[] = []
   #hasTopic = false
   #logStart: LogPosition | undefined

@@ -166,7 +166,7 @@ async function holdConfigs(
   await untilApplied(job, 'held')
 }
 
-/** Raises the `retention.bytes` that will be restored, if it would delete copied records of the largest partition. */
+/** Increases the `retention.bytes` that will be restored, if it would delete copied records of any partition. */
 function fitRetention(job: CopyJob, plan: CopyPlan, { header, targets }: StoredCopy): void {
   const name = 'retention.bytes'
   const limit = Number(header.savedConfigs[name] ?? configValue(plan.sourceConfigs, name))

@@ -1,4 +1,4 @@
-/** Decides whether the output of this build only adds to that of a release, and lists the intended differences. */
+/** Decides whether the output of this build only adds to a release's output, and lists the intended differences. */
 
 export interface Output {
   readonly code: number | null

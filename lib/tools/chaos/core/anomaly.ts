@@ -78,7 +78,7 @@ export class Findings {
   readonly #rows: Row[] = []
   readonly #open = new Map<string, Row>()
   #omitted = 0
-  /** The number of lost records, including those of anomalies that were not kept. */
+  /** The number of lost records, including the records of anomalies that were not kept. */
   lostRecords = 0
   /** The kinds of anomalies that are not reported. */
   ignored: ReadonlySet<AnomalyKind> = new Set()

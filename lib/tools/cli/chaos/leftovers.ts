@@ -1,4 +1,4 @@
-/** Tells the user about the topics and groups that a load has left behind. */
+/** Reports the topics and groups that a load has left behind. */
 
 /** Returns a sentence for each kind of resource. `selection` has the flags that select the cluster. */
 export function leftoverNotes(topics: readonly string[], groups: readonly string[], selection: string): string[] {

@@ -87,7 +87,7 @@ async function restartNodes(ids: readonly number[], flags: NodeFlags, override: 
   if (flags.json === true) printJson({ ...toClusterEntry(await requireState(flags.dir)), started, restarted })
 }
 
-/** Stops a node once that is safe. `override` says how to stop it anyway. */
+/** Stops a node once that is safe. `override` is the advice for stopping it anyway. */
 async function stopSafely(id: number, flags: NodeFlags & Restarting, override: string): Promise<void> {
   if (flags.force !== true) {
     const forced = `If an outage is acceptable, ${override}.`

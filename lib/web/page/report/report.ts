@@ -1,4 +1,4 @@
-/** The script of a chaos report, which draws its charts like those of the web UI. */
+/** The script of a chaos report, which draws the same charts as the web UI. */
 import { reportAxisPixels, type ReportChart } from '../../../common/chaos-charts.ts'
 import { duration } from '../../../common/quantities.ts'
 import { createPlot } from '../charts/plot.ts'
