@@ -47,7 +47,7 @@ export function liveRoutes(
   streams: StreamDeps,
 ): Hono {
   const routes = new Hono()
-  const health = new PartitionHealthReader(topology, kafka.deps.clock)
+  const health = new PartitionHealthReader(topology, kafka)
   const feed = new EventFeed(kafka)
   routes.get('/live', (context) => {
     const params = query(context, parameters)

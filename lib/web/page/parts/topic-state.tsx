@@ -1,13 +1,16 @@
 /** The replication state of a topic. */
-import type { TopicSummary } from '../../http/api/topics.ts'
+import type { AffectedTopic } from '../../http/live/partition-health.ts'
 import { Badge } from './badge.tsx'
 import { count } from './text.ts'
 import { useStore } from '../store.ts'
 
-/** A badge with the number of the topic's partitions that are offline or under-replicated. */
-export function TopicState({ topic }: { readonly topic: Pick<TopicSummary, 'offline' | 'underReplicated'> }) {
+type Counts = Pick<AffectedTopic, 'offline' | 'underReplicated'> & Partial<Pick<AffectedTopic, 'underMinIsr'>>
+
+/** A badge with the number of the topic's partitions that have its worst problem. */
+export function TopicState({ topic }: { readonly topic: Counts }) {
   const { picture } = useStore()
   if (topic.offline > 0) return <Badge tone="bad">{count(topic.offline)} offline</Badge>
+  if ((topic.underMinIsr ?? 0) > 0) return <Badge tone="bad">{count(topic.underMinIsr)} below minimum</Badge>
   if (topic.underReplicated > 0) return <Badge tone="warn">{count(topic.underReplicated)} under-replicated</Badge>
   if (picture.assessment?.isCurrent === false) return <Badge>Last known: in sync</Badge>
   return <Badge tone="good">In sync</Badge>
