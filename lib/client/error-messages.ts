@@ -47,7 +47,8 @@ const groupTexts: Readonly<Partial<Record<ErrorName, (group: string) => string>>
 /** Returns a message for the error, or undefined if there is nothing to add to the broker's own message. */
 export function errorText(error: ErrorName, about: Subject): string | undefined {
   const refusal = describeDenial(error, about)
-  if (refusal !== undefined) return `${refusal.text} An administrator can grant the permission with: ${refusal.command}`
+  if (refusal !== undefined)
+    return `${refusal.text} An administrator can grant the permission with: ${refusal.command ?? 'samsa acl allow'}`
   const { topic, group } = about
   if (topic !== undefined) return topicTexts[error]?.({ ...about, topic })
   return group === undefined ? undefined : groupTexts[error]?.(group)

@@ -1,5 +1,6 @@
 /** The reasons for which a broker rejects a client, with their remedies. Errors that clients expect are not listed. */
 import type { Millis } from './ids.ts'
+import { printable } from './printable.ts'
 import { plural } from './quantities.ts'
 
 interface Reason {
@@ -103,10 +104,6 @@ export const rejectionReasons = {
     text: 'the metadata of a commit is too large',
     remedy: 'Commit less metadata, or raise offset.metadata.max.bytes.',
   },
-  INVALID_COMMIT_OFFSET_SIZE: {
-    text: 'a commit is too large',
-    remedy: 'Commit fewer partitions, or less metadata, at a time.',
-  },
   NOT_ENOUGH_REPLICAS: { text: 'too few replicas are in sync', remedy: statusRemedy, isSymptom: true },
   KAFKA_STORAGE_ERROR: {
     text: 'the log is corrupt, or its disk is full or failing',
@@ -164,5 +161,6 @@ export function rejectionText({ reason, api, resourceType, resourceName, detail,
     resourceName === ''
       ? ''
       : ` for ${resourceType === 'transactionalId' ? 'transactional id' : resourceType} "${resourceName}"`
-  return `${subject}${resource} ${count === 1 ? 'was' : 'were'} rejected: ${reasonOf(reason).text}${detail === '' ? '' : ` (${detail})`}`
+  const text = `${subject}${resource} ${count === 1 ? 'was' : 'were'} rejected: ${reasonOf(reason).text}${detail === '' ? '' : ` (${detail})`}`
+  return printable(text)
 }

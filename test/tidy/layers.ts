@@ -238,6 +238,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/common/health/node-conditions.ts',
     'lib/common/health/problem.ts',
     'lib/common/metadata-events.ts',
+    'lib/common/printable.ts',
     'lib/common/quantities.ts',
     'lib/common/quarantine-text.ts',
     'lib/common/topic-names.ts',

@@ -2,11 +2,12 @@
 import type { AclOperation } from '../../common/acls.ts'
 import { type Rejection, reasonOf } from '../../common/client-rejections.ts'
 import type { ErrorName } from '../../common/errors.ts'
+import { printable } from '../../common/printable.ts'
 import { describeDenial, withUser } from '../acl-denials.ts'
 
-/** Returns the name in a principal, such as `app` for `User:app`. */
+/** Formats the name in a principal, such as `app` for `User:app`. */
 export function userOf(principal: string): string {
-  return principal.replace(/^User:/, '')
+  return printable(nameIn(principal))
 }
 
 /** Formats the `acks` of a producer. */
@@ -17,7 +18,10 @@ export function acksText(acks: number | null): string {
 /** Returns the remedy for a rejection. For a denial, it is the command that grants the permission. */
 export function remedyOf({ reason, resourceType, resourceName, detail }: Rejection, principal: string): string {
   const about = { [resourceType]: resourceName, operation: detail as AclOperation }
-  // The client has chosen the name, so the command must not read it as a pattern or a flag. An escaped name differs.
-  const denial = /^$|^-|[*%]/.test(resourceName) ? undefined : describeDenial(reason as ErrorName, about)
-  return denial === undefined ? reasonOf(reason).remedy : `To allow it: ${withUser(denial.command, userOf(principal))}`
+  const command = describeDenial(reason as ErrorName, about)?.command
+  return command === undefined ? reasonOf(reason).remedy : `To allow it: ${withUser(command, nameIn(principal))}`
+}
+
+function nameIn(principal: string): string {
+  return principal.replace(/^User:/, '')
 }

@@ -1,6 +1,7 @@
 /** Lists the clients of a Samsa cluster, and the last users of its topics. All functions throw KafkaError. */
+import { operationCodes } from '../../common/acls.ts'
 import type { ClientRejection, Rejection } from '../../common/client-rejections.ts'
-import { toolClientIds } from '../../common/client-faults.ts'
+import { cliClientId, isToolClient, toolClientIds } from '../../common/client-faults.ts'
 import { nodeNames } from '../../common/enumeration.ts'
 import type { Millis, NodeId } from '../../common/ids.ts'
 import { addTo } from '../../common/lists.ts'
@@ -9,6 +10,7 @@ import { describeClients } from '../../protocol/schemas/10053-describe-clients.t
 import type { Cluster } from '../cluster.ts'
 import { checkCode, ClientError, KafkaError, ResponseError } from '../errors.ts'
 import { withTimeLimit } from '../time-limit.ts'
+import { allowedClusterOperations } from './acls.ts'
 import { describeCluster } from './topics.ts'
 
 /** A client id with its address and its user, and the time since its last request. */
@@ -93,6 +95,30 @@ export function mergeRejections(rejections: readonly ClientRejection[]): readonl
     count: all.reduce((sum, { count }) => sum + count, 0),
     firstAgoMs: Math.max(...all.map(({ firstAgoMs }) => firstAgoMs)),
   }))
+}
+
+/** Returns whether the cluster has these reports, and the user may read them. Asking first avoids a logged denial. */
+export async function mayListClients(cluster: Cluster): Promise<boolean> {
+  if (!(await cluster.anyBroker()).isSamsa) return false
+  return ((await allowedClusterOperations(cluster, 0)) & (1 << operationCodes.describe)) !== 0
+}
+
+/**
+ * Returns the denied topics of the applications that have looked for a group's coordinator, most recent first. A
+ * consumer of librdkafka does not join its group until it may describe a topic, so nothing else links it to the group.
+ */
+export async function denialsBeforeJoin(cluster: Cluster, groupId: string): Promise<readonly ClientRejection[]> {
+  if (!(await mayListClients(cluster))) return []
+  const { reports } = await askBrokers(cluster, { includeClients: true, topics: [] }, 0)
+  const entries = reports
+    .flatMap(({ clients }) => clients)
+    .filter(({ clientId }) => clientId !== cliClientId && !isToolClient(clientId))
+  // The two requests may have reached different brokers.
+  const seekers = new Set(entries.filter(({ soughtGroups }) => soughtGroups.includes(groupId)).map(keyOf))
+  return mergeRejections(entries.flatMap((entry) => (seekers.has(keyOf(entry)) ? entry.rejections : []))).filter(
+    ({ reason, api, resourceName, detail }) =>
+      reason === 'TOPIC_AUTHORIZATION_FAILED' && api === 'Metadata' && detail === 'describe' && resourceName !== '',
+  )
 }
 
 /** Returns the last users of each topic. */

@@ -127,15 +127,8 @@ async function probe(
   return found
 }
 
-/** Returns the problems, as `samsa status` reports them, of the quorum and of the nodes that serve the group. */
-export function problemsOfNodes(
-  cluster: Cluster,
-  { partitions, coordinators }: ClusterEvidence,
-): Promise<readonly Problem[]> {
-  const leaders = new Set([...partitions, ...coordinators].map(({ leader }) => leader))
-  return withHealth(cluster, { timeoutMs: optionalMs, requiredFetch: 'recent', local: [] }, ({ health }) =>
-    health.problems.filter(
-      ({ kind, nodes }) => kind === 'noController' || (kind !== 'unobserved' && nodes.some((id) => leaders.has(id))),
-    ),
-  )
+/** Returns the problems of the cluster, as `samsa status` reports them. */
+export function clusterProblems(cluster: Cluster): Promise<readonly Problem[]> {
+  const options = { timeoutMs: optionalMs, requiredFetch: 'recent', local: [] } as const
+  return withHealth(cluster, options, ({ health }) => health.problems)
 }

@@ -29,7 +29,7 @@ const symptoms: ReadonlySet<Cause> = new Set([
 ])
 
 /** A client retries within seconds, so an older rejection no longer blocks a group that has members. */
-const currentMs: Millis = 30_000
+export const currentMs: Millis = 30_000
 /** Kafka Streams commits every 30 seconds, so only a longer pause shows that a rejection blocks a member. */
 const overdueMs: Millis = 35_000
 /** The APIs without which a member cannot make progress. */
@@ -50,7 +50,7 @@ export function clusterVerdicts(
   )
   return [
     unavailableCoordinator(name, evidence),
-    unreadableRecords(name, evidence, rejections, lag),
+    unreadableRecords(name, evidence, rejections, lag, idleMs),
     lag?.group.type === 'share' ? leaderlessPartitions(evidence.partitions) : undefined,
     starvedPartitions(name, evidence.partitions),
     rejectedRequests(name, rejections, lag, idleMs),
@@ -58,7 +58,7 @@ export function clusterVerdicts(
 }
 
 /** Without a committed offset, the lag is unknown, and any record may be unread. */
-const hasUnread = ({ lag, start, end }: PartitionLag): boolean =>
+export const hasUnread = ({ lag, start, end }: PartitionLag): boolean =>
   lag === null ? end === null || end !== start : lag > 0
 
 const isBelowMinimum = (partition: KnownPartition): boolean =>
@@ -134,6 +134,7 @@ function unreadableRecords(
   { unreadable }: ClusterEvidence,
   rejections: readonly ClientRejection[],
   lag: GroupLag | undefined,
+  idleMs: Millis,
 ): ClusterVerdict | undefined {
   const failed = rejections.filter(
     ({ reason, api, count }) => reason === 'KAFKA_STORAGE_ERROR' && api.endsWith('Fetch') && count > 2,
@@ -146,11 +147,14 @@ function unreadableRecords(
         )
   const [first] = partitions
   if (first === undefined) return undefined
+  // The log may have been repaired, and another application may have the same client id.
+  const isCertain =
+    unreadable.length > 0 || failed.some(({ agoMs, firstAgoMs }) => idleMs > Math.max(agoMs, firstAgoMs - overdueMs))
   return {
     cause: 'unreadable records',
-    health: 'unhealthy',
+    health: isCertain ? 'unhealthy' : 'uncertain',
     sentences: [
-      `${name} is blocked by the cluster: the next records of ${unreadable.length > 0 ? formatPartitions(partitions) : `topic "${first.topic}"`} are corrupt, or their disk cannot be read.`,
+      `${name} ${isCertain ? 'is' : 'may be'} blocked by the cluster: the next records of ${unreadable.length > 0 ? formatPartitions(partitions) : `topic "${first.topic}"`} are corrupt, or their disk cannot be read.`,
     ],
     observations: [
       ...unreadable
@@ -187,9 +191,8 @@ function rejectedRequests(
     (resourceType === '' || (resourceType === 'topic' && topics.has(resourceName)))
   const members = lag?.group.members ?? []
   // A group that has members outlives a single mistake of another client.
-  const candidates = all.filter(
-    ({ reason, count }) => reasonOf(reason).isSymptom !== true && (count > 1 || members.length === 0),
-  )
+  const repeated = all.filter(({ count }) => count > 1 || members.length === 0)
+  const candidates = repeated.filter(({ reason }) => reasonOf(reason).isSymptom !== true)
   const isSender = (member: ClientName | undefined, { clientId, host }: ClientRejection): boolean =>
     member?.clientId === clientId && member.clientHost.replace('/', '') === host
   // A client that cannot join has no partitions, even if a member has the same client id.
@@ -199,9 +202,11 @@ function rejectedRequests(
     members.some((member) => isSender(member, one))
   const ofMember = candidates.find(hindersMember)
   const rejection = ofMember ?? candidates.find(isOwn) ?? candidates.find(isOfMember)
-  // A failed write or authentication can stop an application that also consumes.
-  const other =
-    hasBacklog && idleMs > currentMs ? candidates.find(({ resourceType }) => resourceType !== 'group') : undefined
+  // A failed write or authentication can stop an application that also consumes. No other rule covers the topics that
+  // it writes to, so a problem of the cluster counts there too.
+  const mayStop = (one: ClientRejection): boolean =>
+    one.resourceType !== 'group' && (one.api === 'Produce' || candidates.includes(one))
+  const other = hasBacklog && idleMs > currentMs ? repeated.find(mayStop) : undefined
   const shown = rejection ?? other
   if (shown === undefined) return undefined
   const isOverdue = ofMember !== undefined && hasBacklog && idleMs > overdueMs
@@ -226,8 +231,42 @@ function observeRejection(rejection: ClientRejection): string {
   return `From ${client}, ${rejectionText(rejection)}, last ${duration(rejection.agoMs)} ago.`
 }
 
+/**
+ * The groups that each kind of problem can affect: all groups, or those that the problem's nodes serve. `partitions`
+ * marks the kinds that other rules find in the group's own partitions, and `none` those that concern only the observer.
+ */
+export const problemReach: Readonly<Record<Problem['kind'], 'all' | 'nodes' | 'partitions' | 'none'>> = {
+  noController: 'all',
+  mixedBootstrap: 'none',
+  clusterMismatch: 'nodes',
+  fork: 'nodes',
+  dead: 'nodes',
+  unresponsive: 'nodes',
+  diskFull: 'nodes',
+  missingFiles: 'nodes',
+  corruptLogs: 'nodes',
+  readErrors: 'nodes',
+  fenced: 'nodes',
+  slowNode: 'nodes',
+  badLink: 'nodes',
+  injectedFault: 'nodes',
+  offline: 'partitions',
+  underMinIsr: 'partitions',
+  underReplicated: 'partitions',
+  unobserved: 'none',
+}
+
 /** Returns the verdict for the problems of the nodes that serve a group. They may or may not be what holds it up. */
-export function nodeProblemVerdicts(name: string, problems: readonly Problem[]): readonly ClusterVerdict[] {
+export function nodeProblemVerdicts(
+  name: string,
+  { partitions, coordinators }: ClusterEvidence,
+  all: readonly Problem[],
+): readonly ClusterVerdict[] {
+  const leaders = new Set([...partitions, ...coordinators].map(({ leader }) => leader))
+  const problems = all.filter(
+    ({ kind, nodes }) =>
+      problemReach[kind] === 'all' || (problemReach[kind] === 'nodes' && nodes.some((id) => leaders.has(id))),
+  )
   if (problems.length === 0) return []
   return [
     {

@@ -1,4 +1,5 @@
 /** Applies the rules to the evidence about a group. It does no I/O and reads no clock. */
+import { printable } from '../../common/printable.ts'
 import { count, duration, plural } from '../../common/quantities.ts'
 import { partitionKey } from '../topic-partition.ts'
 import { median, progressOf } from './commit-rhythm.ts'
@@ -62,11 +63,19 @@ export function mostSevereFirst(a: Verdict, b: Verdict): number {
   return severity[a.health] - severity[b.health]
 }
 
-/** Converts a verdict to a finding, in which all lists are present. */
+/** Converts a verdict to a finding, in which all lists are present. Its texts contain names that clients chose. */
 export function findingOf(verdict: Verdict): Finding {
   const { cause, health, sentences, observations, possibleCauses = [], remedies = [], partitions = [] } = verdict
   const names = partitions.map(({ topic, partition }) => ({ topic, partition }))
-  return { cause, health, sentences, observations, possibleCauses, remedies, partitions: names }
+  return {
+    cause,
+    health,
+    sentences: sentences.map(printable),
+    observations: observations.map(printable),
+    possibleCauses: possibleCauses.map(printable),
+    remedies,
+    partitions: names,
+  }
 }
 
 /** A group with unread records is healthy only once it has been seen to commit. */

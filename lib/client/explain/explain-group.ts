@@ -1,25 +1,26 @@
 /** Diagnoses why a consumer group is stuck, on any Kafka cluster, by watching it until the evidence is conclusive. */
 import type { Millis } from '../../common/ids.ts'
 import { delay } from '../../io/delay.ts'
+import { denialsBeforeJoin } from '../admin/clients.ts'
 import { type GroupLag, groupLag } from '../admin/lag.ts'
 import { unreadPositions, UnreadTimes } from '../admin/unread-times.ts'
 import { Cluster } from '../cluster.ts'
 import { isTransient, ResponseError } from '../errors.ts'
-import { type ClusterEvidence, observeCluster, problemsOfNodes } from './cluster-observer.ts'
-import { clusterVerdicts, nodeProblemVerdicts, withClusterVerdicts } from './cluster-rules.ts'
-import { progressOf } from './commit-rhythm.ts'
+import type { DeniedRequest } from './client-activity.ts'
+import { clusterProblems, observeCluster } from './cluster-observer.ts'
+import { clusterVerdicts } from './cluster-rules.ts'
 import { diagnoseGroup, findingOf } from './diagnose-group.ts'
 import type { Finding } from './finding.ts'
 import type { GroupEvidence } from './group-evidence.ts'
 import { GroupObserver } from './group-observer.ts'
 import { nextProgress, rateFindings, rateGroup, type Rating } from './group-status.ts'
-import { deniesGroup, refusalVerdict } from './rules/waiting.ts'
-import { diagnoseShareGroup } from './share-group.ts'
+import { findingsOf, isBlockedByCluster, type ObservedGroup, withPartitionsOf } from './observed-group.ts'
+import { optional } from './partition-observer.ts'
+import { refusalVerdict } from './rules/waiting.ts'
 
 /** The longest time for which a group is watched. It exceeds the commit interval of Kafka Streams, 30 seconds. */
 export const maxWatchMs: Millis = 40_000
 const snapshotIntervalMs: Millis = 3000
-const recentDenialMs: Millis = 30_000
 
 /**
  * Returns the findings for a group, most important first. If the first snapshot is not conclusive, calls `onWatch` and
@@ -37,49 +38,28 @@ export async function explainGroup(
   } catch (error) {
     return explainUndescribedGroup(cluster, groupId, error)
   }
-  let known = await observeCluster(cluster, groupId, lag)
-  let findings: readonly Finding[]
-  let idleMs = Infinity
-  if (lag.group.type === 'share') {
-    findings = [...deniedMembers(cluster, lag, known), ...diagnoseShareGroup(lag)]
-    if (lag.partitions.some(({ activity }) => (activity?.slowestAcceptedMs ?? -1) >= 0)) idleMs = 0
-  } else {
-    // Watching cannot change a cause that the cluster already knows.
-    const current = lag
-    const isBlocked = (evidence: GroupEvidence): boolean =>
-      clusterVerdicts(groupId, known, current, idleMsOf(evidence)).some(
-        ({ health, explains }) => health === 'unhealthy' && explains === 'all',
-      )
-    const evidence = await watchGroup(cluster, groupId, timeoutMs, onWatch, isBlocked)
-    if (evidence.at > evidence.watchedSince) {
-      lag = await groupLag(cluster, groupId, timeoutMs)
-      known = await observeCluster(cluster, groupId, lag)
-    }
-    findings = diagnoseGroup(evidence).findings
-    idleMs = idleMsOf(evidence)
+  const observe = async (current: GroupLag, evidence?: GroupEvidence): Promise<ObservedGroup> => {
+    const whole = evidence === undefined ? current : withPartitionsOf(evidence, current)
+    const known = await observeCluster(cluster, groupId, whole)
+    return { at: cluster.deps.clock.now(), lag: whole, known, evidence }
   }
-  const verdicts = clusterVerdicts(groupId, known, lag, idleMs)
-  const isHealthy = [...verdicts, ...findings].every(({ health }) => health === 'healthy')
-  const problems = isHealthy ? [] : await problemsOfNodes(cluster, known)
-  const all = withClusterVerdicts(findings, [...verdicts, ...nodeProblemVerdicts(groupId, problems)])
-  return all.some(({ health }) => health === 'unhealthy') ? all.filter(({ cause }) => cause !== 'none') : all
-}
-
-/** Returns the time since a committed offset of the group last advanced. */
-function idleMsOf(evidence: GroupEvidence): Millis {
-  return (
-    evidence.at - progressOf(evidence).reduce((latest, { movedAt = -Infinity }) => Math.max(latest, movedAt), -Infinity)
-  )
-}
-
-/** Returns the finding for a share group whose members an ACL has just denied. */
-function deniedMembers(cluster: Cluster, lag: GroupLag, { clients }: ClusterEvidence): readonly Finding[] {
-  const { groupId } = lag.group
-  const topics = new Set(lag.partitions.map(({ topic }) => topic))
-  const now = cluster.deps.clock.now()
-  const refusal = clients?.refusals.find((one) => now - one.at < recentDenialMs && deniesGroup(one, lag.group, topics))
-  const verdict = refusalVerdict(`A client of ${groupId}`, now, refusal)
-  return verdict === undefined ? [] : [findingOf(verdict)]
+  let observed: ObservedGroup | undefined
+  let evidence: GroupEvidence | undefined
+  if (lag.group.type !== 'share') {
+    const isBlocked = async (snapshot: GroupEvidence): Promise<boolean> => {
+      observed ??= await observe(lag, snapshot)
+      return isBlockedByCluster({ ...observed, evidence: snapshot })
+    }
+    evidence = await watchGroup(cluster, groupId, timeoutMs, onWatch, isBlocked)
+    if (evidence.at > evidence.watchedSince)
+      observed = await observe(await groupLag(cluster, groupId, timeoutMs), evidence)
+  }
+  observed ??= await observe(lag, evidence)
+  // The health of the whole cluster is expensive to collect, and a healthy group does not need it.
+  const findings = findingsOf(observed, [])
+  return findings.every(({ health }) => health === 'healthy')
+    ? findings
+    : findingsOf(observed, await clusterProblems(cluster))
 }
 
 /** Like `explainGroup`, but also returns the status of the group. */
@@ -107,7 +87,7 @@ export async function watchGroup(
   groupId: string,
   timeoutMs: Millis,
   onWatch: () => void,
-  isExplained: (evidence: GroupEvidence) => boolean = () => false,
+  isExplained?: (evidence: GroupEvidence) => Promise<boolean>,
 ): Promise<GroupEvidence> {
   const { clock } = cluster.deps
   const observer = new GroupObserver(cluster, groupId, timeoutMs)
@@ -115,7 +95,8 @@ export async function watchGroup(
   for (let snapshots = 1; ; snapshots++) {
     const evidence = await observer.snapshot()
     const remainingMs = deadline - clock.monotonic()
-    if (remainingMs <= 0 || !diagnoseGroup(evidence).isProvisional || isExplained(evidence)) return evidence
+    if (remainingMs <= 0 || !diagnoseGroup(evidence).isProvisional || (await isExplained?.(evidence)) === true)
+      return evidence
     if (snapshots === 1) onWatch()
     await delay(clock, Math.min(snapshotIntervalMs, remainingMs))
   }
@@ -126,17 +107,18 @@ async function explainUndescribedGroup(cluster: Cluster, groupId: string, error:
   const isMissing = error instanceof ResponseError && error.error === 'GROUP_ID_NOT_FOUND'
   if (!isMissing && !isTransient(error)) throw error
   const known = await observeCluster(cluster, groupId, undefined)
-  const denial = refusalVerdict(
-    `${groupId} does not exist, and a client`,
-    cluster.deps.clock.now(),
-    known.clients?.refusals[0],
-  )
-  const verdicts = [
-    ...(isMissing && denial !== undefined ? [denial] : []),
-    ...clusterVerdicts(groupId, known, undefined, Infinity),
-  ]
+  const refusal = isMissing ? (known.clients?.refusals[0] ?? (await deniedTopic(cluster, groupId))) : undefined
+  const denial = refusalVerdict(`${groupId} does not exist, and a client`, cluster.deps.clock.now(), refusal)
+  const verdicts = [...(denial === undefined ? [] : [denial]), ...clusterVerdicts(groupId, known, undefined, Infinity)]
   // A name that is merely misspelled must stay an error.
   const relevant = verdicts.filter(({ cause }) => (cause === 'coordinator unavailable') !== isMissing)
   if (relevant.length === 0) throw error
   return relevant.map(findingOf)
+}
+
+/** Returns the latest denial that has kept a consumer from joining the group. */
+async function deniedTopic(cluster: Cluster, groupId: string): Promise<DeniedRequest | undefined> {
+  const [denial] = (await optional(denialsBeforeJoin(cluster, groupId))) ?? []
+  if (denial === undefined) return undefined
+  return { ...denial, clientHost: denial.host, operation: denial.detail, at: cluster.deps.clock.now() - denial.agoMs }
 }

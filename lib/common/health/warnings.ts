@@ -5,6 +5,7 @@
 import { type ClientRejection, reasonOf, rejectionText } from '../client-rejections.ts'
 import { enumeration } from '../enumeration.ts'
 import type { Millis, NodeId } from '../ids.ts'
+import { printable } from '../printable.ts'
 import { bytes, count, duration, plural } from '../quantities.ts'
 import { rackWarnings } from './rack-warnings.ts'
 import type { DiskTrend, Warning, WarningFacts, LossReport } from './warning.ts'
@@ -129,7 +130,7 @@ function rejectionWarning(rejections: readonly ClientRejection[]): readonly Warn
   const [worst] = rejections.toSorted((a, b) => b.count - a.count)
   if (worst === undefined) return []
   const others = new Set(rejections.map(({ clientId, host, principal }) => `${host} ${principal} ${clientId}`)).size > 1
-  const client = `${worst.clientId === '' ? 'a client' : `client "${worst.clientId}"`} at ${worst.host}`
+  const client = `${worst.clientId === '' ? 'a client' : `client "${printable(worst.clientId)}"`} at ${worst.host}`
   const summary = others ? 'Brokers keep rejecting several clients' : 'Brokers keep rejecting a client'
   const message = `Brokers keep rejecting ${client}${others ? ', among others' : ''}. ${rejectionText(worst)}. ${reasonOf(worst.reason).remedy}`
   return [{ kind: 'rejectedClient', nodes: [], summary, message, command: 'samsa clients --rejected' }]

@@ -44,6 +44,8 @@ export const describeClients = api(10053, 'DescribeClients', '0', '0+', {
       /** Some of the topics, among those that the caller may describe. */
       written: listOf('0+', string),
       read: listOf('0+', string),
+      /** The last groups whose coordinator the client has looked for, among those that the caller may describe. */
+      soughtGroups: listOf('0+', string),
       rejections: array('0+', rejectionFields),
     }),
     /** The requested topics that exist, and that the caller may describe. */

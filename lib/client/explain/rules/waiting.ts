@@ -165,13 +165,17 @@ const errors: Readonly<Record<string, ErrorName>> = {
   cluster: 'CLUSTER_AUTHORIZATION_FAILED',
 }
 
-/** Describes the permission that a client is missing, and the command that grants it. */
+/** Like `denialVerdict`, for a consumer. */
 export function refusalVerdict(who: string, now: Timestamp, refusal: DeniedRequest | undefined): Verdict | undefined {
   if (refusal === undefined) return undefined
-  const { principal, operation, resourceType, resourceName } = refusal
   // Suggest Read instead of Describe: consumers need Read anyway, and it implies Describe.
-  const needed = operation === 'describe' ? 'read' : (operation as AclOperation)
-  const about = { [resourceType]: resourceName, operation: needed }
+  return denialVerdict(who, now, refusal.operation === 'describe' ? { ...refusal, operation: 'read' } : refusal)
+}
+
+/** Describes the permission that a client is missing, and the command that grants it. */
+export function denialVerdict(who: string, now: Timestamp, refusal: DeniedRequest): Verdict | undefined {
+  const { principal, operation, resourceType, resourceName } = refusal
+  const about = { [resourceType]: resourceName, operation: operation as AclOperation }
   const denial = describeDenial(errors[resourceType] ?? 'NONE', about)
   if (denial === undefined) return undefined
   const user = principal.slice(principal.indexOf(':') + 1)
@@ -180,7 +184,7 @@ export function refusalVerdict(who: string, now: Timestamp, refusal: DeniedReque
     health: 'unhealthy',
     sentences: [`${who} is missing a permission: ${withUser(denial.text, user)}`],
     observations: [`${formatClient(refusal)} was last denied ${duration(now - refusal.at)} ago.`],
-    remedies: [{ purpose: 'To allow it', command: withUser(denial.command, user) }],
+    remedies: denial.command === undefined ? [] : [{ purpose: 'To allow it', command: withUser(denial.command, user) }],
   }
 }
 

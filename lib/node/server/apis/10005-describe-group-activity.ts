@@ -95,10 +95,15 @@ function recentRejections(
 ): readonly ClientRejection[] {
   const isAboutGroup = ({ resourceType, resourceName }: Pick<Rejection, 'resourceType' | 'resourceName'>): boolean =>
     resourceType === 'group' && resourceName === groupId
-  return services.clients
-    .all()
+  const entries = services.clients.all()
+  const own = new Set(entries.filter((entry) => isOfGroup(entry) || entry.shareGroups.includes(groupId)))
+  // A connection that fails before its first request, as in a TLS handshake, has only its address.
+  const hosts = new Set(authorize(context, 'describe', clusterResource) ? Array.from(own, ({ host }) => host) : [])
+  return entries
     .flatMap((entry) => {
-      if (isOfGroup(entry) || entry.shareGroups.includes(groupId)) return rejectionsOf(entry, services, context)
+      if (own.has(entry)) return rejectionsOf(entry, services, context)
+      if (entry.clientId === '' && hosts.has(entry.host))
+        return rejectionsOf(entry, services, context).filter((one) => one.api === '' || isAboutGroup(one))
       return entry.rejections.some(isAboutGroup) ? rejectionsOf(entry, services, context).filter(isAboutGroup) : []
     })
     .filter(({ agoMs }) => agoMs < recentMs)

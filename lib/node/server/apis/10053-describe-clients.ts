@@ -25,6 +25,7 @@ export function describeClientsApi(services: Services): ApiHandler {
         acks: entry.acks ?? -2,
         written: namesOf(entry.written),
         read: namesOf(entry.read),
+        soughtGroups: entry.soughtGroups.filter((name) => authorize(context, 'describe', { type: 'group', name })),
         rejections: rejectionsOf(entry, services, context),
       }))
       const topics = mapSteps([...new Set(requested)], (name) => {

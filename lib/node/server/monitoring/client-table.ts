@@ -31,7 +31,7 @@ export interface CountedRejection extends Required<RejectedRequest> {
   lastAt: Millis
 }
 
-/** A client. */
+/** A client. Its texts are stored as the client has sent them, so all output must escape them. */
 export interface ClientEntry {
   readonly clientId: string
   readonly host: string
@@ -48,6 +48,8 @@ export interface ClientEntry {
   readonly read: TopicId[]
   /** The share groups that it has joined most recently. A member that a denial ends leaves no other trace. */
   readonly shareGroups: string[]
+  /** The groups whose coordinator it has looked for most recently. It need not be a member of them. */
+  readonly soughtGroups: string[]
   /** Ordered from the least to the most recent. */
   readonly rejections: CountedRejection[]
   isEvicted: boolean
@@ -71,7 +73,7 @@ const fairShare = 100
 /** A client with this many requests ranks as high as any busier one. */
 const establishedRequests = 20
 const maxRejections = 6
-const maxShareGroups = 2
+const maxGroups = 2
 const maxTextLength = 200
 const anonymous = 'User:ANONYMOUS'
 
@@ -112,8 +114,12 @@ export class ClientTable {
 
   /** Records that a client is a member of a share group. */
   joined({ shareGroups }: ClientEntry, groupId: string): void {
-    if (groupId.length > maxTextLength || shareGroups.includes(groupId)) return
-    if (shareGroups.push(groupId) > maxShareGroups) shareGroups.shift()
+    remember(shareGroups, groupId)
+  }
+
+  /** Records that a client has looked for the coordinator of a group. */
+  sought({ soughtGroups }: ClientEntry, groupId: string): void {
+    remember(soughtGroups, groupId)
   }
 
   /** Records a rejection of a connection, whose client id is known only if it has sent a request. */
@@ -190,6 +196,7 @@ export class ClientTable {
       written: [],
       read: [],
       shareGroups: [],
+      soughtGroups: [],
       rejections: [],
       isEvicted: false,
     }
@@ -221,9 +228,12 @@ function keyOf({ host, principal = anonymous }: ClientSource, clientId: string |
   return JSON.stringify([host, principal, clientId?.slice(0, maxTextLength) ?? ''])
 }
 
-/** Truncates a client's text, and escapes what could forge a line. A slice would keep the whole string in memory. */
+/** Truncates a client's text. A slice would keep the whole string in memory. */
 function shortCopy(text: string): string {
-  if (text === '') return text
-  const escaped = text.slice(0, maxTextLength).replace(/[\p{Cc}\p{Cf}\u2028\u2029]/gu, (one) => encodeURIComponent(one))
-  return Buffer.from(escaped.slice(0, maxTextLength), 'utf16le').toString('utf16le')
+  return text === '' ? text : Buffer.from(text.slice(0, maxTextLength), 'utf16le').toString('utf16le')
+}
+
+function remember(groups: string[], groupId: string): void {
+  if (groupId.length > maxTextLength || groups.includes(groupId)) return
+  if (groups.push(groupId) > maxGroups) groups.shift()
 }

@@ -4,6 +4,8 @@
  */
 import { isRejectionReason } from '../../../common/client-rejections.ts'
 import { errorName } from '../../../common/errors.ts'
+import type { RequestOf } from '../../../protocol/schema.ts'
+import type { findCoordinator } from '../../../protocol/schemas/10-find-coordinator.ts'
 import type { ClientEntry, ClientTable } from './client-table.ts'
 
 interface WithError {
@@ -22,10 +24,11 @@ interface TopicPart {
   readonly partitions: readonly WithError[]
 }
 
+const groupKeyType = 0
 const withPartitions: ReadonlySet<string> = new Set(['Fetch', 'ShareFetch', 'OffsetCommit', 'TxnOffsetCommit'])
 const watched: ReadonlySet<string> = new Set([
   ...withPartitions,
-  ...['JoinGroup', 'SyncGroup', 'Heartbeat', 'InitProducerId'],
+  ...['JoinGroup', 'SyncGroup', 'Heartbeat', 'InitProducerId', 'FindCoordinator'],
   ...['ConsumerGroupHeartbeat', 'ShareGroupHeartbeat', 'StreamsGroupHeartbeat'],
 ])
 
@@ -38,6 +41,12 @@ export function recordRejections(
   given: unknown,
 ): void {
   if (!watched.has(api) || typeof given !== 'object' || given === null) return
+  if (api === 'FindCoordinator') {
+    const { key, keyType, coordinatorKeys } = request as RequestOf<typeof findCoordinator>
+    // A request for several groups comes from a monitoring tool.
+    if (keyType === groupKeyType && coordinatorKeys.length < 2) table.sought(client, coordinatorKeys[0] ?? key)
+    return
+  }
   const response = given as Response
   const { groupId } = request as { readonly groupId?: string | null }
   if (api === 'ShareFetch' || api === 'ShareGroupHeartbeat') table.joined(client, groupId ?? '')

@@ -2,6 +2,7 @@
 import { acksText, remedyOf, userOf } from '../../../client/admin/client-text.ts'
 import { type Client, describeTopicUsers, listClients } from '../../../client/admin/clients.ts'
 import { rejectionText } from '../../../common/client-rejections.ts'
+import { printable } from '../../../common/printable.ts'
 import { duration, plural } from '../../../common/quantities.ts'
 import { existingTopics } from '../../common/existing-topics.ts'
 import { print, printJson, say, table } from '../shared/output.ts'
@@ -38,7 +39,8 @@ export function clients(flags: ClientListFlags): Promise<void> {
         table(['CLIENT', 'ADDRESS', 'USER', 'LIBRARY', 'WRITES', 'READS', 'ACKS', 'LAST REQUEST'], shown.map(rowOf)),
       )
     for (const { clientId, host, principal, rejections } of shown) {
-      if (rejections.length > 0) print(`\nRejections of ${clientId === '' ? 'a client' : `"${clientId}"`} at ${host}:`)
+      if (rejections.length > 0)
+        print(`\nRejections of ${clientId === '' ? 'a client' : `"${printable(clientId)}"`} at ${host}:`)
       for (const rejection of rejections) {
         print(`  ${rejectionText(rejection)}, last ${duration(rejection.agoMs)} ago.`)
         print(`    ${remedyOf(rejection, principal)}`)
@@ -74,10 +76,10 @@ function rowOf({
     names.length > 3 ? `${names.slice(0, 2).join()},+${names.length - 2}` : names.join() || '-'
   const activity = `${duration(agoMs)} ago${connections > 0 ? ', connected' : ''}`
   return [
-    clientId || '-',
+    printable(clientId) || '-',
     host,
     userOf(principal),
-    software ?? '-',
+    printable(software ?? '-'),
     topics(written),
     topics(read),
     acksText(acks),

@@ -7,14 +7,19 @@ import type { ClientFlags } from '../shared/base-command.ts'
 import { groupFailure } from '../shared/group-failure.ts'
 import { printAdvice, printJson, say, styled } from '../shared/output.ts'
 import { withDiagnosedCluster } from '../shared/with-cluster.ts'
+import { findMixedBootstrap } from '../status/mixed-bootstrap.ts'
 
 /** Prints the findings, most important first. The exit code is 0 regardless of the findings. */
 export async function explainGroupCommand(groupId: string, flags: ClientFlags): Promise<void> {
   return withDiagnosedCluster(flags, async (cluster, timeoutMs) => {
+    // Each of the clusters may have a group of this name, and the diagnosis covers an arbitrary one.
+    const mixed = findMixedBootstrap(cluster).then((problem) => problem && say(`samsa: warning: ${problem.message}`))
     const onWatch = (): void => say(`Watching ${groupId} for up to ${duration(maxWatchMs)} …`)
-    const assessment = await assessGroup(cluster, groupId, timeoutMs, onWatch).catch((error: unknown) => {
-      throw groupFailure(error, groupId)
-    })
+    const assessment = await assessGroup(cluster, groupId, timeoutMs, onWatch)
+      .catch((error: unknown) => {
+        throw groupFailure(error, groupId)
+      })
+      .finally(() => mixed)
     const { status, findings } = assessment
     if (flags.json === true) return printJson({ group: groupId, status, health: findings[0]?.health, findings })
     printAdvice(assessmentText(assessment))

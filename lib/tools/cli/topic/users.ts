@@ -1,11 +1,10 @@
 /** The last writers and readers of topics, and the selection of the topics that have none. */
 import { userOf } from '../../../client/admin/client-text.ts'
-import { describeTopicUsers, type SeenClient, type TopicUsers } from '../../../client/admin/clients.ts'
+import { describeTopicUsers, mayListClients, type SeenClient, type TopicUsers } from '../../../client/admin/clients.ts'
 import { listOffsets } from '../../../client/admin/offsets.ts'
-import { allowedClusterOperations } from '../../../client/admin/acls.ts'
 import type { Cluster, TopicInfo } from '../../../client/cluster.ts'
 import { KafkaError } from '../../../client/errors.ts'
-import { operationCodes } from '../../../common/acls.ts'
+import { printable } from '../../../common/printable.ts'
 import { duration } from '../../../common/quantities.ts'
 import { exit, Failure } from '../../common/failure.ts'
 
@@ -17,9 +16,7 @@ export async function usersIfKnown(
   names: readonly string[],
 ): Promise<ReadonlyMap<string, TopicUsers> | undefined> {
   try {
-    if (names.length === 0 || !(await cluster.anyBroker()).isSamsa) return undefined
-    // The permission is requested first, because a broker logs every denial.
-    if (((await allowedClusterOperations(cluster, 0)) & (1 << operationCodes.describe)) === 0) return undefined
+    if (names.length === 0 || !(await mayListClients(cluster))) return undefined
     return (await describeTopicUsers(cluster, names, 0)).byTopic
   } catch (error) {
     if (error instanceof KafkaError) return undefined
@@ -38,7 +35,7 @@ export function usersText({ writers, readers, observedMs, incomplete }: TopicUse
       .slice(0, maxNamed)
       .map(({ clientId, host, principal, agoMs }) => {
         const user = principal === 'User:ANONYMOUS' ? '' : `${userOf(principal)} at `
-        return `${clientId || 'a client'} (${user}${host}) ${duration(agoMs)} ago`
+        return `${printable(clientId) || 'a client'} (${user}${host}) ${duration(agoMs)} ago`
       })
       .join(', ') || none
   return [`last writers: ${list(writers)}`, `last readers: ${list(readers)}`]

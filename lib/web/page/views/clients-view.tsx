@@ -2,6 +2,7 @@
 import { acksText, remedyOf, userOf } from '../../../client/admin/client-text.ts'
 import type { Client, Coverage } from '../../../client/admin/clients.ts'
 import { rejectionText } from '../../../common/client-rejections.ts'
+import { printable } from '../../../common/printable.ts'
 import { usePolled } from '../parts/action.tsx'
 import { Badge } from '../parts/badge.tsx'
 import { Card, Empty, Loading, View } from '../parts/layout.tsx'
@@ -46,7 +47,7 @@ export function ClientsView() {
             {rejections.slice(0, maxRejections).map(({ client, rejection }, index) => (
               <li key={index}>
                 <span>
-                  <b>{client.clientId || client.host}</b>: {rejectionText(rejection)}.
+                  <b>{printable(client.clientId) || client.host}</b>: {rejectionText(rejection)}.
                 </span>
                 <Badge tone="warn">{duration(rejection.agoMs)} ago</Badge>
                 <small>{remedyOf(rejection, client.principal)}</small>
@@ -77,7 +78,7 @@ const columns: readonly Column<Client>[] = [
     title: 'Client',
     isWide: true,
     sortBy: ({ clientId }) => clientId,
-    cell: ({ clientId }) => <b class="line">{clientId || '–'}</b>,
+    cell: ({ clientId }) => <b class="line">{printable(clientId) || '–'}</b>,
   },
   { title: 'Address', sortBy: ({ host }) => host, cell: ({ host }) => host },
   { title: 'User', isMinor: true, sortBy: ({ principal }) => principal, cell: ({ principal }) => userOf(principal) },
@@ -85,7 +86,7 @@ const columns: readonly Column<Client>[] = [
     title: 'Library',
     isMinor: true,
     sortBy: ({ software }) => software,
-    cell: ({ software }) => <span class="line short">{software}</span>,
+    cell: ({ software }) => <span class="line short">{printable(software ?? '')}</span>,
   },
   { title: 'Writes', isMinor: true, cell: ({ written }) => <Topics names={written} /> },
   { title: 'Reads', isMinor: true, cell: ({ read }) => <Topics names={read} /> },

@@ -28,6 +28,7 @@ t.test('100,000 long ids with rejections cost less than 10 MB, and hide no real 
   const before = process.memoryUsage().heapUsed
   for (let id = 0; id < 100_000; id++) {
     const entry = visit(table, '10.0.0.1', `${id}`.padEnd(1000, 'é€'))
+    for (const group of ['a', 'b']) table.sought(entry, `${group}${id}`.padEnd(200, '€'))
     for (let kind = 0; kind < (id > 97_000 ? 8 : 1); kind++)
       table.reject(entry, { reason: 'TOPIC_AUTHORIZATION_FAILED', resourceName: `${id}-${kind}`.padEnd(249, 'x') })
   }
@@ -43,8 +44,4 @@ t.test('one connection adds only a few clients', async (t) => {
   const source = { host: '10.0.0.1', signal: new AbortController().signal }
   for (let id = 0; id < 10_000; id++) table.seen(source, `invented-${id}`)
   t.equal(table.all().length, 8)
-})
-
-t.test('a client id cannot forge a line', async (t) => {
-  t.equal(visit(new ClientTable(clock), '10.0.0.1', 'é\nb\u202e').clientId, 'é%0Ab%E2%80%AE')
 })

@@ -97,4 +97,7 @@ t.test('a corrupt batch without another copy: corruptLogs', async (t) => {
       (await run(`group describe corrupt-${kind}`)).stdout.includes('corrupt '),
     )
   t.strictSame(await explain('corrupt', ['unreadable records']), [])
+  // A consumer that keeps crashing is often in this state: its group has neither members nor committed offsets.
+  await groups.stop()
+  t.strictSame(await explain('corrupt', ['unreadable records']), [], 'without members')
 })
