@@ -104,7 +104,7 @@ const effectsByProblem = {
   underMinIsr: ['belowMinimum', 'noCoordinator'],
   underReplicated: [],
   unobserved: ['unobservedLeader'],
-  // The command warns about it, which rejections.long.test.ts checks.
+  // The command warns about it, which test/tools/cli/clients/connections.long.test.ts checks.
   mixedBootstrap: [],
 }
 

@@ -4,9 +4,12 @@ import t from 'tap'
 import { rejectionReasons } from '../../../../lib/common/client-rejections.ts'
 import { encodeRequest } from '../../../../lib/protocol/frames.ts'
 import { produce } from '../../../../lib/protocol/schemas/00-produce.ts'
+import { metadata } from '../../../../lib/protocol/schemas/03-metadata.ts'
 import { offsetCommit } from '../../../../lib/protocol/schemas/08-offset-commit.ts'
+import { findCoordinator } from '../../../../lib/protocol/schemas/10-find-coordinator.ts'
 import { joinGroup } from '../../../../lib/protocol/schemas/11-join-group.ts'
 import { initProducerId } from '../../../../lib/protocol/schemas/22-init-producer-id.ts'
+import { alterClientQuotas } from '../../../../lib/protocol/schemas/49-alter-client-quotas.ts'
 import { consumerGroupHeartbeat } from '../../../../lib/protocol/schemas/68-consumer-group-heartbeat.ts'
 import { createCluster } from '../../../../lib/tools/testing/index.ts'
 import { batchOf, batchOfSize, edited } from '../../../node/broker/batches.ts'
@@ -22,6 +25,8 @@ const cluster = await createCluster({
     small: { config: { 'max.message.bytes': '1000', 'message.timestamp.after.max.ms': '1000' } },
     compacted: { config: { 'cleanup.policy': 'compact' } },
     forbidden: {},
+    hidden: {},
+    restoring: { config: { 'samsa.restoring': 'backup' } },
     working: {},
     joined: {},
     'denied-topic': {},
@@ -30,15 +35,18 @@ const cluster = await createCluster({
   set: {
     'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
     'allow.everyone.if.no.acl.found': true,
+    'group.consumer.max.size': 3,
   },
 })
 t.teardown(() => cluster.stop())
 const { run, output } = commandsWith(() => ({ env: { SAMSA_BOOTSTRAP: cluster.bootstrap } }))
 const groups = startGroups(cluster.bootstrap, 'working')
 
-const frame = (api, version, value) => Buffer.concat(encodeRequest(api, version, 0, 'working', value))
+const frame = (api, version, value, clientId = 'working') =>
+  Buffer.concat(encodeRequest(api, version, 0, clientId, value))
+const topicData = (name, records) => [{ name, partitionData: [{ index: 0, records }] }]
 const write = (name, records, acks = -1, version = 9) =>
-  frame(produce, version, { acks, timeoutMs: 60_000, topicData: [{ name, partitionData: [{ index: 0, records }] }] })
+  frame(produce, version, { acks, timeoutMs: 60_000, topicData: topicData(name, records) })
 const join = (groupId, others = {}) =>
   frame(joinGroup, 3, {
     ...{ groupId, sessionTimeoutMs: 30_000, rebalanceTimeoutMs: 30_000, memberId: '', protocolType: 'consumer' },
@@ -49,6 +57,7 @@ const heartbeat = (others) =>
     ...{ groupId: 'other', memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 30_000, topicPartitions: [] },
     ...{ subscribedTopicNames: ['plain'], ...others },
   })
+const staticMember = (memberId, memberEpoch) => heartbeat({ groupId: 'static', instanceId: 'i', memberId, memberEpoch })
 const commit = (committedMetadata) =>
   frame(offsetCommit, 2, {
     ...{ groupId: 'manual', generationIdOrMemberEpoch: -1, memberId: '' },
@@ -66,6 +75,10 @@ const requests = {
   TOPIC_AUTHORIZATION_FAILED: write('forbidden', batchOf(1)),
   GROUP_AUTHORIZATION_FAILED: join('forbidden'),
   TRANSACTIONAL_ID_AUTHORIZATION_FAILED: transaction('forbidden', 1000),
+  CLUSTER_AUTHORIZATION_FAILED: frame(alterClientQuotas, 0, {
+    entries: [{ entity: [{ entityType: 'user', entityName: 'app' }], ops: [] }],
+    validateOnly: true,
+  }),
   MESSAGE_TOO_LARGE: write('small', batchOfSize(2000)),
   INVALID_RECORD: write('compacted', batchOfSize(10)),
   CORRUPT_MESSAGE: write(
@@ -80,17 +93,21 @@ const requests = {
     6,
   ),
   INVALID_REQUIRED_ACKS: write('plain', batchOf(1), 2),
+  POLICY_VIOLATION: write('restoring', batchOf(1)),
   INVALID_TRANSACTION_TIMEOUT: transaction('slow', 2 ** 30),
   INCONSISTENT_GROUP_PROTOCOL: join('working-classic'),
   UNSUPPORTED_ASSIGNOR: heartbeat({ serverAssignor: 'other' }),
   INVALID_SESSION_TIMEOUT: join('other', { sessionTimeoutMs: 2 ** 30 }),
+  GROUP_MAX_SIZE_REACHED: ['a', 'b', 'c', 'd'].map((memberId) => heartbeat({ groupId: 'full', memberId })),
+  UNRELEASED_INSTANCE_ID: [staticMember('a', 0), staticMember('b', 0)],
+  FENCED_INSTANCE_ID: [staticMember('a', 0), staticMember('b', 1)],
   INVALID_REGULAR_EXPRESSION: heartbeat({ subscribedTopicRegex: '(' }),
   OFFSET_METADATA_TOO_LARGE: commit('x'.repeat(10_000)),
 }
 
-async function send(request: Buffer): Promise<void> {
+async function send(frames: Buffer | readonly Buffer[]): Promise<void> {
   const wire = await Wire.open(Number(cluster.bootstrap.split(':')[1]))
-  await wire.requestFrame([request]).catch(() => undefined)
+  for (const request of [frames].flat()) await wire.requestFrame([request]).catch(() => undefined)
   wire.close()
 }
 
@@ -103,6 +120,7 @@ t.test('each rejection is listed with its remedy, and no working group is blamed
   t.teardown(() => groups.stop())
   for (const resource of ['write forbidden', 'read group forbidden', 'write transactional-id forbidden'])
     await output(`acl deny ANONYMOUS to ${resource}`)
+  for (const rule of ['allow ANONYMOUS to all', 'deny ANONYMOUS to alter-configs']) await output(`acl ${rule} cluster`)
   await groups.progress()
   for (const [reason, request] of Object.entries(requests)) {
     // A coordinator may still be loading at first.
@@ -142,6 +160,36 @@ t.test('repeated rejections are a warning that changes no exit code', async (t) 
     return result.stdout.includes('Brokers keep rejecting') && result
   })
   t.equal(status.code, 0)
+})
+
+t.test('a name with control characters matches its group, and forges no line', async (t) => {
+  const [groupId, clientId] = ['x\nforged', 'y\nforged']
+  const protocols = [{ name: 'range', metadata: Buffer.alloc(10) }]
+  const request = { groupId, sessionTimeoutMs: 30_000, memberId: '', protocolType: 'consumer', protocols }
+  const status = await until('the warning', async () => {
+    await send(Array(50).fill(frame(joinGroup, 0, request, clientId)))
+    const { stdout } = await run('status')
+    return stdout.includes('forged') && stdout
+  })
+  await send(frame(produce, 9, { acks: 1, timeoutMs: 60_000, topicData: topicData('plain', batchOf(1)) }, clientId))
+  const commands = ['clients', 'topic describe plain', `explain group ${groupId}`]
+  for (const text of [status, ...(await Promise.all(commands.map((command) => output(command))))])
+    t.strictSame([text.includes('y\\nforged'), text.includes('\nforged')], [true, false], text.slice(0, 20))
+})
+
+t.test('a consumer that is denied its topic before it joins is found by its search for the coordinator', async (t) => {
+  await output('acl deny ANONYMOUS to describe hidden')
+  await send([
+    frame(findCoordinator, 2, { key: 'unjoined' }, 'rdkafka'),
+    frame(metadata, 4, { topics: [{ name: 'hidden' }], allowAutoTopicCreation: false }, 'rdkafka'),
+  ])
+  // The command has the same user as the consumer, and must be able to see the topic.
+  await output('acl remove ANONYMOUS to describe hidden')
+  const { findings } = JSON.parse(await output('explain group unjoined --json --timeout 2m'))
+  assertMatch(t, findings, [
+    { cause: 'not allowed', remedies: [{ command: 'samsa acl allow ANONYMOUS to read hidden' }] },
+  ])
+  assertMatch(t, await run('explain group misspelled --timeout 2m'), { stdout: '', stderr: /does not exist/ })
 })
 
 t.test('groups that an ACL blocks are not healthy', async (t) => {

@@ -5,6 +5,7 @@ import t from 'tap'
 import { commandsWith } from '../../../support/commands.ts'
 import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 import { until } from '../../../support/waiting.ts'
+import { eventsUntil } from '../../../web/http/node-http.ts'
 import { faultsOf, groupKinds, startGroups } from './running-groups.ts'
 
 const cwd = await temporaryFolder()
@@ -34,6 +35,7 @@ const rows = [
     problems: ['fenced', 'injectedFault'],
     topics: { replicated: undefined, single: ['no leader'] },
   },
+  { faults: ['pause 3'], problems: ['unresponsive'], topics: { replicated: undefined, single: ['no leader'] } },
   { faults: ['disk-full 3'], problems: ['diskFull'], topics: { replicated: undefined } },
   { faults: ['link 2 3'], problems: ['badLink'], topics: { replicated: undefined } },
   { faults: ['kill 2', 'kill 3'], problems: ['noController'], topics: { replicated: unavailable } },
@@ -55,6 +57,17 @@ async function untilStatusHas(kinds: readonly string[]): Promise<void> {
   await until(`status reports ${kinds.join()}`, isReported, 120_000)
 }
 
+/** Returns the order of the topics in the web UI's overview, once it knows of a topic below its minimum. */
+async function worstTopics(): Promise<string[]> {
+  const url = `http://127.0.0.1:${nodes[0].httpPort}/api/live?health=`
+  return until('the overview lists the topics', async () => {
+    const worst = await eventsUntil(url, (event, data) => (event === 'health' ? data['worst'] : undefined))
+    const own = worst.filter(({ internal }) => !internal)
+    const isKnown = own.length === 3 && own.some(({ offline, underMinIsr }) => offline === 0 && underMinIsr > 0)
+    return isKnown && own.map(({ name }) => name)
+  })
+}
+
 for (const [index, { faults, problems, topics }] of rows.entries())
   t.test(`${faults.join(', ')}: ${problems.join(', ')}`, async (t) => {
     const cases = []
@@ -64,12 +77,18 @@ for (const [index, { faults, problems, topics }] of rows.entries())
       cases.push({ topic, causes, groups: startGroups(bootstrap, topic) })
     }
     t.teardown(async () => {
-      for (const repair of ['chaos start all', 'chaos heal', `wait healthy ${patient}`]) await run(repair)
+      for (const repair of ['chaos start all', 'chaos resume all', 'chaos heal', `wait healthy ${patient}`])
+        await run(repair)
       await Promise.all(cases.map(({ groups }) => groups.stop()))
     })
     for (const { groups } of cases) await groups.progress()
     for (const fault of faults) await output(`chaos ${fault}`)
     await untilStatusHas(problems)
+    if ('strict' in topics)
+      t.strictSame(
+        await worstTopics(),
+        ['single', 'strict', 'replicated'].map((name) => name + index),
+      )
     for (const { causes, groups } of cases) if (causes === undefined) await groups.progress()
     t.strictSame((await Promise.all(cases.map(({ topic, causes }) => explain(topic, causes)))).flat(), [])
   })
