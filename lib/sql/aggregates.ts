@@ -1,6 +1,7 @@
 /** Aggregate functions. Their states are mergeable, because session windows can merge. */
 import { keyOf, order } from './comparison.ts'
-import { calculate, compareNumbers, type Numeric } from '../values/numbers.ts'
+import { calculate, compareNumbers, doubleOf, type Numeric } from '../values/numbers.ts'
+import { holdsDigits } from '../values/scalars.ts'
 import type { Value } from '../values/value.ts'
 
 /** An aggregate function. `add` and `merge` return the new state, and may change their first argument. */
@@ -24,12 +25,22 @@ const count: Aggregate<number> = {
   result: (state) => state,
 }
 
+/**
+ * A total of doubles stays a double when its field gains a decimal type. It would otherwise keep its rounding error as
+ * exact digits, and be written as a string.
+ */
+function added(total: Numeric, value: Numeric): Numeric {
+  if (typeof value === 'number' || typeof total !== 'number' || Number.isInteger(total))
+    return calculate('+', total, value)
+  return calculate('+', total, holdsDigits('double', value.toString()) ? doubleOf(value) : value)
+}
+
 const sum: Aggregate<Numeric | null> = {
   takes: 'numbers',
   isBounded: true,
   start: () => null,
-  add: (state, value) => calculate('+', state ?? 0, value as Numeric),
-  merge: (state, other) => (other === null ? state : calculate('+', state ?? 0, other)),
+  add: (state, value) => added(state ?? 0, value as Numeric),
+  merge: (state, other) => (other === null ? state : added(state ?? 0, other)),
   result: (state) => state,
 }
 
@@ -37,8 +48,8 @@ const average: Aggregate<readonly [total: Numeric, size: number]> = {
   takes: 'numbers',
   isBounded: true,
   start: () => [0, 0],
-  add: ([total, size], value) => [calculate('+', total, value as Numeric), size + 1],
-  merge: ([total, size], other) => [calculate('+', total, other[0]), size + other[1]],
+  add: ([total, size], value) => [added(total, value as Numeric), size + 1],
+  merge: ([total, size], other) => [added(total, other[0]), size + other[1]],
   result: ([total, size]) => (size === 0 ? null : calculate('/', total, size)),
 }
 

@@ -46,7 +46,7 @@ export function compile(expression: Expression, scope: Scope): Compute {
     case 'binary':
       return binary(expression, scope)
     case 'isNull': {
-      const of = inner(expression.of)
+      const of = compileCopy(expression.of, scope)
       return (row) => (of(row) === null) !== expression.isNot
     }
     case 'like':
@@ -62,6 +62,11 @@ export function compile(expression: Expression, scope: Scope): Compute {
     case 'call':
       return call(expression, scope)
   }
+}
+
+/** Compiles an expression whose value is only passed on or tested for null. Throws SqlError. */
+export function compileCopy(expression: Expression, scope: Scope): Compute {
+  return compile(expression, expression.kind === 'path' ? { ...scope, isCopied: true } : scope)
 }
 
 /** Rejects a string that is compared with a time but is not one. `_time > '05:10'` would silently match nothing. */

@@ -6,7 +6,7 @@ import type { SqlRecord } from './rows.ts'
 import type { Value } from '../values/value.ts'
 import { readValue } from '../values/record-value.ts'
 import type { NumberRule } from '../values/json.ts'
-import { parseTypes, type RecordTypes } from '../values/types.ts'
+import { readableTypes, type RecordTypes } from '../values/types.ts'
 import { typeHeader } from '../values/headers.ts'
 
 /** A record whose key, value and headers are decoded only when an expression reads them. */
@@ -17,6 +17,7 @@ export class FetchedRecord implements SqlRecord {
   readonly time: number
   readonly #record: ConsumedRecord | DecodedRecord
   #value: Value | undefined
+  #types: RecordTypes | undefined
 
   constructor({ topic, partition }: Pick<RecordChunk, 'topic' | 'partition'>, record: ConsumedRecord) {
     this.topic = topic
@@ -56,19 +57,10 @@ export class FetchedRecord implements SqlRecord {
   get types(): RecordTypes | undefined {
     const { headers } = this.#record
     const header = headers.length === 0 ? undefined : headers.findLast(({ key }) => key === typeHeader)?.value
-    return header ? readableTypes(header) : undefined
+    return header ? (this.#types ??= readableTypes(header)) : undefined
   }
 
   get headers(): { readonly [name: string]: Value } {
     return Object.fromEntries(this.#record.headers.map(({ key, value }) => [key, value && keyText(value)]))
-  }
-}
-
-/** Parses a type header. A malformed header must not stop a query, which can still read its record as plain JSON. */
-export function readableTypes(header: Buffer | string): RecordTypes | undefined {
-  try {
-    return parseTypes(header)
-  } catch {
-    return undefined
   }
 }

@@ -3,7 +3,8 @@ import { keyOf } from './comparison.ts'
 import type { Compute, Scope, SqlRecord } from './rows.ts'
 import { dateOf } from '../values/times.ts'
 import { isContainer, jsonOrText, type Value } from '../values/value.ts'
-import { reporter } from './warnings.ts'
+import { isUnavailable } from '../values/unavailable.ts'
+import { reporter, unavailableRemedy } from './warnings.ts'
 
 type Parts = readonly (string | number)[]
 type Read = (record: SqlRecord | null | undefined) => Value
@@ -42,24 +43,35 @@ export function compilePath(parts: Parts, scope: Scope): Compute {
 }
 
 /** Returns a function that reads a nested field. Text that contains JSON, as many keys do, is parsed on the way. */
-function picker(name: string, parts: Parts, { observations }: Scope): (value: Value) => Value {
+function picker(name: string, parts: Parts, { observations, isCopied, onUnavailable }: Scope): (value: Value) => Value {
   const use = observations.fields.get(name) ?? { isRead: false, hasValue: false }
   observations.fields.set(name, use)
   const report = reporter(
     observations,
     `"${name}" is null for {n} {value that is|values that are} not a JSON object or array, such as {value}.`,
   )
+  const reportUnavailable = reporter(
+    observations,
+    `"${name}" is unavailable in {n} record{|s}, and counts as null. ${unavailableRemedy}`,
+  )
+  const unavailable = (): null => {
+    use.hasValue = true
+    if (onUnavailable !== undefined) return onUnavailable() ?? null
+    observations.onUnavailable?.(name)
+    return reportUnavailable(null)
+  }
   return (value) => {
     use.isRead = true
     let current = value
     for (const part of parts) {
       if (current === null) return null
+      if (isUnavailable(current)) return unavailable()
       if (typeof current === 'string') current = jsonOrText(current)
       if (!isContainer(current)) return report(current)
       current = Object.hasOwn(current, part) ? ((current as Readonly<Record<string, Value>>)[part] ?? null) : null
     }
     if (current !== null) use.hasValue = true
-    return current
+    return isCopied !== true && isUnavailable(current) ? unavailable() : current
   }
 }
 

@@ -44,6 +44,10 @@ export interface Scope {
   readonly isNextToDuration?: boolean
   /** Whether an enclosing expression converts units of time itself, so that a count of units is only a number. */
   readonly convertsUnits?: boolean
+  /** Whether the value of a path is only passed on or tested for null, so that it may be unavailable. */
+  readonly isCopied?: boolean
+  /** Replaces the report of an unavailable value, if the enclosing expression handles that value itself. */
+  readonly onUnavailable?: () => void
   /** The aliases of the `unnest` clauses in `from`, in the order of `Row.elements`. */
   readonly elements?: readonly string[]
   /**

@@ -25,7 +25,13 @@ export interface Observations {
   readonly problems: Map<string, Problem>
   /** Called at the 1st, 10th, 100th… occurrence of a problem, because a continuous query has no end to report at. */
   readonly onWarning?: ((text: string) => void) | undefined
+  /** Called before an unavailable value becomes null. A persistent query throws, and skips its record. */
+  onUnavailable?: (field: string) => void
 }
+
+/** The way to get the large values that change data capture has omitted. */
+export const unavailableRemedy =
+  'PostgreSQL omits unchanged large (TOAST) values. Run "alter table … replica identity full", and then "samsa connect snapshot".'
 
 /** Creates empty observations. */
 export function newObservations(onWarning?: Observations['onWarning']): Observations {
@@ -87,8 +93,16 @@ export function textOrderCheck(observations: Observations, subject: string): (le
     `${subject} compared numbers or times as text, such as {value}. Convert them with ::number or ::time.`,
   )
   const [decimal, longInteger] = [/^-?\d+\.\d+$/, /^\d{16,19}$/]
+  const reportRemote = reporter(
+    observations,
+    `${subject} compared a time outside the years 1 to 9999 as text, such as {value}.`,
+  )
+  const remote = /^(?:-?infinity$|(?:[+-]\d{4,6}|\d{5,6})-\d\d-\d\d|\d{4}-\d\d-\d\d.* BC$)/
   return (left, right) => {
-    if (typeof left !== 'string' || typeof right !== 'string' || left[4] === '-') return
+    if (typeof left !== 'string' || typeof right !== 'string') return
+    if (!isPlainTime(left) && remote.test(left)) return void reportRemote(left)
+    if (!isPlainTime(right) && remote.test(right)) return void reportRemote(right)
+    if (left[4] === '-') return
     const isMisordered = decimal.test(left) && decimal.test(right) && left < right !== Number(left) < Number(right)
     if (isMisordered || (longInteger.test(left) && isoTimeOf(right) !== null)) report([left, right])
   }

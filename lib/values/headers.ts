@@ -12,6 +12,12 @@ export const typeHeader = '__samsa.types'
  */
 export const keyHeader = '__samsa.key'
 
+/**
+ * The header of a tombstone whose row still exists, with another encoding of its key or in another partition. A reader
+ * that identifies rows by their key's bytes and partition must apply it, and a reader that decodes keys must ignore it.
+ */
+export const movedHeader = '__samsa.moved'
+
 type Header = { readonly key: string } | readonly [string, unknown]
 
 /** Removes the headers that described the earlier bytes of the parts that have been encoded again. */

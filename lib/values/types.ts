@@ -36,6 +36,16 @@ export const logicalTypeNames: ReadonlyMap<string, string> = new Map([
   ['org.apache.kafka.connect.data.Timestamp', 'timestamp:ms'],
 ])
 
+/** The types of a database that records hold as text, although their values do not compare as text does. */
+export const textTypes = ['enum', 'char', 'interval', 'opaque'] as const
+
+/** One of `textTypes`. `opaque` stands for all types without a name of their own, such as `inet` or `citext`. */
+export type TextType = (typeof textTypes)[number]
+
+export function isTextType(type: unknown): type is TextType {
+  return textTypes.includes(type as TextType)
+}
+
 /** The sink of version 0.7 rejects a record with any other type, but it ignores the header's member `more`. */
 const firstTypes =
   /^(?:date:days|time(?:stamp)?:[mu]s|bits:\d{1,8}|decimal:-?(?:\d{1,3}|1000)|bytes:(?:hex|base64(?:url)?))$/
@@ -89,6 +99,15 @@ export function parseTypes(header: Buffer | string): RecordTypes {
   const types = { ...(merged(first, others) as RecordTypes | undefined) }
   cache.set(text, types, text.length)
   return types
+}
+
+/** Parses a type header. A malformed header must not stop a program, which can still read its record as plain JSON. */
+export function readableTypes(header: Buffer | string): RecordTypes | undefined {
+  try {
+    return parseTypes(header)
+  } catch {
+    return undefined
+  }
 }
 
 /** The parts of a schema of Kafka Connect that determine its declared type. */

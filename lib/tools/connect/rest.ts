@@ -9,6 +9,7 @@ import { checkConfig, configOf } from './config.ts'
 import { connectors, findConnector, kindOf } from './connectors.ts'
 import { unknownKeyWarnings } from './ignored-keys.ts'
 import { taskCount } from './placement.ts'
+import { transformChain } from './transforms/chain.ts'
 import { settingValues } from './settings.ts'
 import { withoutSecrets } from './secrets.ts'
 import type { StoredConnector } from './state.ts'
@@ -36,7 +37,10 @@ const offsetChanges = v.object({
     v.minLength(1, 'Partitions / offsets need to be provided for an alter offsets request'),
   ),
 })
-const snapshotRequest = v.object({ tables: v.pipe(v.array(v.string()), v.minLength(1, 'Name at least one table.')) })
+const snapshotRequest = v.object({
+  tables: v.pipe(v.array(v.string()), v.minLength(1, 'Name at least one table.')),
+  replace: v.optional(v.boolean()),
+})
 
 /** Creates the HTTP app, with the same host and origin checks as Samsa's other HTTP listeners. */
 export function connectApp(worker: Worker, allowedHosts: readonly string[], logger: Logger): Hono {
@@ -210,13 +214,17 @@ function addSourceRequests(route: Route, { state, options }: Worker): void {
     const { connector, texts } = checkConfig(config, options.environment)
     if (connector?.kind !== 'source' || connector.request === undefined)
       throw badRequest(`Connector ${name} does not capture tables.`)
-    return connector.request(settingValues(connector.settings, texts), state.offsets(name), request)
+    const routes = {
+      topicOf: transformChain(texts).topicOf,
+      otherWriters: (topic: string) => state.otherWriters(name, topic),
+    }
+    return connector.request(settingValues(connector.settings, texts), state.offsets(name), request, routes)
   }
   route('POST', '/snapshot', 202, async (name, connector, context) => {
-    const { tables } = await body(context, snapshotRequest)
-    const position = encode(name, connector, { kind: 'snapshot', tables })
+    const { tables, replace } = await body(context, snapshotRequest)
+    const position = encode(name, connector, { kind: 'snapshot', tables, replace })
     if (context.req.query('dryRun') !== 'true') await state.putOffset(name, position)
-    return { name, tables }
+    return { name, tables, replace }
   })
   route('DELETE', '/warnings', 202, (name, connector) =>
     state.putOffset(name, encode(name, connector, { kind: 'dismiss' })),

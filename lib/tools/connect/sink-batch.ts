@@ -6,6 +6,8 @@ import type { SinkRecord } from './types.ts'
 
 /** An assigned partition. */
 export interface OwnedPartition extends NamedPartition {
+  /** The leader epoch of the last record that was read. */
+  leaderEpoch?: number
   /** The offset at which the next write starts, or -1 until it is known. */
   from: Offset
   /** The group's committed offset, or -1 if there is none. */

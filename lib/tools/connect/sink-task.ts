@@ -6,6 +6,7 @@
 import { fetchOffsets } from '../../client/admin/group-offsets.ts'
 import type { Truncation } from '../../client/api/records.ts'
 import { truncationText } from '../../client/consumer/consumer-options.ts'
+import { currentEpochEnd } from '../../client/consumer/epoch-ends.ts'
 import type { RecordChunk } from '../../client/consumer/fetched-batches.ts'
 import { GroupConsumer } from '../../client/consumer/group-consumer.ts'
 import { KafkaError } from '../../client/errors.ts'
@@ -16,7 +17,7 @@ import type { Offset } from '../../common/ids.ts'
 import { addBatch, type Batch, type OwnedPartition } from './sink-batch.ts'
 import { settingValues } from './settings.ts'
 import { Task, type TaskSetup } from './task.ts'
-import { OrderError, RetryError, type Sink, type SinkDefinition, type SinkRecord } from './types.ts'
+import { OrderError, type Progress, RetryError, type Sink, type SinkDefinition, type SinkRecord } from './types.ts'
 import { delay } from '../../io/delay.ts'
 import { firstOf } from './waiting.ts'
 import { noteOffsets, requireOffsets } from './lost-offsets.ts'
@@ -165,13 +166,20 @@ class SinkTask {
     for (const commit of committed) {
       const own = written.get(partitionKey(commit))
       const isAhead = own !== undefined && own.from === commit.offset && commit.metadata !== resetMetadata
-      const start = isAhead ? own.to : commit.offset
+      const start = isAhead ? await this.#endOfWrite(own) : commit.offset
       // The consumer chose its position before this callback, and the group may have committed since then.
       consumer.seek(commit, start)
       const held = this.#held.get(partitionKey(commit))
       if (held !== undefined)
         Object.assign(held, { from: start, committed: commit.metadata === resetMetadata ? -1 : commit.offset })
     }
+  }
+
+  /** Returns the end of the written records that the log still has. After a recovery, others have their offsets. */
+  async #endOfWrite({ from, to, leaderEpoch = -1, ...partition }: Progress): Promise<Offset> {
+    const isKnown = from < to && leaderEpoch >= 0
+    const end = isKnown ? await currentEpochEnd(this.#task.cluster, partition, leaderEpoch, timeoutMs) : undefined
+    return Math.max(from, Math.min(to, end?.endOffset ?? to))
   }
 
   /**
@@ -276,7 +284,11 @@ class SinkTask {
   }
 
   /** Adds a chunk to a batch. `held` is the partition's assignment at the time when the chunk was fetched. */
-  async #take(batch: Batch, { records, nextOffset }: RecordChunk, held: OwnedPartition | undefined): Promise<void> {
+  async #take(
+    batch: Batch,
+    { records, nextOffset, leaderEpoch }: RecordChunk,
+    held: OwnedPartition | undefined,
+  ): Promise<void> {
     if (held === undefined || !this.#isHeld(held)) return
     batch.taken += Math.max(1, records.length)
     for (const consumed of records) {
@@ -286,6 +298,7 @@ class SinkTask {
       batch.bytes += (consumed.key?.length ?? 0) + (consumed.value?.length ?? 0)
     }
     if (held.from < 0) held.from = records[0]?.offset ?? nextOffset
+    if (leaderEpoch >= 0) held.leaderEpoch = leaderEpoch
     batch.ends.set(held, nextOffset)
   }
 
@@ -358,7 +371,7 @@ class SinkTask {
     if (records.length > 0)
       await sink.write(
         records,
-        due.map(([{ topic, partition, from }, to]) => ({ topic, partition, from, to })),
+        due.map(([{ topic, partition, from, leaderEpoch }, to]) => ({ topic, partition, from, to, leaderEpoch })),
       )
     for (const [held, to] of due) {
       held.from = to

@@ -8,10 +8,11 @@ import { TransactionalProducer } from '../../client/producer/transactional-produ
 import { KafkaError } from '../../client/errors.ts'
 import { formatJson } from '../../values/json.ts'
 import { settingValues } from './settings.ts'
+import { sourceTopics } from './source-topics.ts'
 import { Task, type TaskSetup } from './task.ts'
 import { newTopic } from './topic-creation.ts'
 import { ensureTopic, maxBytes } from './topics.ts'
-import type { Source, SourceCoordinates, SourceDefinition, SourceMark, SourceRecord } from './types.ts'
+import type { Source, SourceCoordinates, SourceDefinition, SourceItem, SourceMark } from './types.ts'
 import { firstOf } from './waiting.ts'
 
 const timeoutMs = 60_000
@@ -62,7 +63,7 @@ class SourceTask {
     const producer = await this.#transactions.begin()
     const ending = new AbortController()
     let source: Source | undefined
-    let batches: AsyncIterator<readonly (SourceRecord | SourceMark)[]> | undefined
+    let batches: AsyncIterator<readonly SourceItem[]> | undefined
     try {
       // Wait for open transactions of other sources, which could otherwise hide this source's latest offset.
       await firstOf(state.refresh('readUncommitted'), clock, undefined, signal)
@@ -72,6 +73,7 @@ class SourceTask {
         config: settingValues(definition.settings, texts),
         offset: (partition) => state.offset(name, partition),
         offsets: () => state.offsets(name),
+        topics: sourceTopics(this.#task),
         reject: (error) => this.#task.reject(error),
       })
       started()
@@ -94,7 +96,7 @@ class SourceTask {
   async #copy(
     first: BatchingProducer,
     source: Source,
-    batches: AsyncIterator<readonly (SourceRecord | SourceMark)[]>,
+    batches: AsyncIterator<readonly SourceItem[]>,
     signal: AbortSignal,
   ): Promise<void> {
     const { clock } = this.#task.setup
@@ -125,7 +127,7 @@ class SourceTask {
     }
   }
 
-  async #send(producer: BatchingProducer, records: readonly (SourceRecord | SourceMark)[]): Promise<void> {
+  async #send(producer: BatchingProducer, records: readonly SourceItem[]): Promise<void> {
     const { name, task, state } = this.#task.setup
     const { cluster } = this.#task
     this.#records += records.length
@@ -137,6 +139,7 @@ class SourceTask {
         key = formatJson(partition)
       }
       this.#positions.set(key, record.position)
+      if ('deletion' in record) await producer.append(record.deletion.topic, { ...record.deletion, value: null })
       if (!('topic' in record)) continue
       const encoded = await this.#task.encode(record)
       if (encoded === undefined) continue

@@ -194,6 +194,25 @@ export class ConnectState {
     await this.#put('status', topicKey(name, topic), value)
   }
 
+  /** Replaces the warnings that a source publishes for the readers of a topic. */
+  async putWarnings(name: string, topic: string, warnings: readonly string[]): Promise<void> {
+    const stored = this.#values.status.get(topicKey(name, topic))?.['topic'] as Json | undefined
+    const value = { topic: { name: topic, connector: name, task: 0, discoverTimestamp: 0, ...stored, warnings } }
+    await this.#put('status', topicKey(name, topic), value)
+  }
+
+  /** Returns the warnings that `putWarnings` has stored. */
+  warningsOf(name: string, topic: string): unknown {
+    return (this.#values.status.get(topicKey(name, topic))?.['topic'] as Json | undefined)?.['warnings'] ?? []
+  }
+
+  /** Returns the other sources that have written to a topic. Only a source has offsets here. */
+  otherWriters(name: string, topic: string): readonly string[] {
+    const writes = (other: string): boolean =>
+      this.#values.status.has(topicKey(other, topic)) && this.offsets(other).length > 0
+    return [...this.connectors.keys()].filter((other) => other !== name && writes(other))
+  }
+
   async resetTopics(name: string): Promise<void> {
     await Promise.all(this.topics(name).map((topic) => this.#put('status', topicKey(name, topic), null)))
   }

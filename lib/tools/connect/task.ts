@@ -14,10 +14,11 @@ import { type ResolvedConfig, settingValues } from './settings.ts'
 import type { ConnectState } from './state.ts'
 import { ensureTopic } from './topics.ts'
 import { transformChain } from './transforms/chain.ts'
-import type { Transform } from './transforms/definition.ts'
-import { keyHeader, typeHeader } from '../../values/headers.ts'
+import { isFields, type Transform } from './transforms/definition.ts'
+import { keyHeader, movedHeader, typeHeader } from '../../values/headers.ts'
+import { plainText } from './schema-json.ts'
 import { namedKey, typeWriter, withTypes } from './type-header.ts'
-import type { SinkDefinition, SinkRecord, SourceRecord } from './types.ts'
+import type { SinkDefinition, SinkRecord, SourceRecord, SourceRoutes } from './types.ts'
 
 /** The parameters and dependencies of a task. */
 export interface TaskSetup {
@@ -50,6 +51,7 @@ export class Task {
   readonly setup: TaskSetup
   readonly config: ConfigValues<typeof sinkSettings>
   readonly cluster: Cluster
+  readonly topicOf: SourceRoutes['topicOf']
   readonly #converters: Readonly<Record<RecordPart, Converter | RegistryConverter> & { header: Converter }>
   readonly #transform: Transform
   readonly #writeTypes: ReturnType<typeof typeWriter> | undefined
@@ -64,7 +66,9 @@ export class Task {
     this.setup = setup
     this.config = settingValues(sinkSettings, texts)
     this.#converters = { key: converter('key'), value: converter('value'), header: converter('header') as Converter }
-    this.#transform = transformChain(texts, setup.warn).apply
+    const chain = transformChain(texts, setup.warn)
+    this.#transform = chain.apply
+    this.topicOf = chain.topicOf
     const { key, value } = this.#converters
     const writesTypes = texts.get('types.header.enable')?.trim().toLowerCase() !== 'false'
     this.#writeTypes = writesTypes ? typeWriter(key.droppedTypes, value.droppedTypes) : undefined
@@ -78,6 +82,7 @@ export class Task {
    * failure of the schema registry is not the fault of the record, so it always rejects.
    */
   async decode({ topic, partition }: NamedPartition, consumed: ConsumedRecord): Promise<SinkRecord | undefined> {
+    if (consumed.value === null && consumed.headers.some(({ key }) => key === movedHeader)) return undefined
     const { key: keys, value: values, header } = this.#converters
     const decodeKey =
       keys instanceof RegistryConverter
@@ -107,6 +112,22 @@ export class Task {
       return named === undefined || record?.key !== key ? record : { ...record, namedKey: named }
     } catch (error) {
       return this.reject(error, stage, { topic, partition, ...consumed }).then(() => undefined)
+    }
+  }
+
+  /** Returns the values of a stored key as text, which is the same after a change of their names, types or schema. */
+  async identityOf(topic: string, consumed: ConsumedRecord): Promise<string> {
+    const { key: keys } = this.#converters
+    const decode =
+      keys instanceof RegistryConverter
+        ? await keys.prepareDecode(this.cluster, topic, consumed)
+        : () => keys.decode(consumed.key)
+    try {
+      const { data } = decode()
+      return JSON.stringify((isFields(data) ? Object.values(data) : [data]).map((value) => plainText(value)))
+    } catch {
+      // An earlier config has written the key with another converter.
+      return String(consumed.key)
     }
   }
 

@@ -107,9 +107,42 @@ export interface SourceMark {
   readonly position: { readonly partition: SourceCoordinates; readonly offset: SourceCoordinates | null }
 }
 
-/** A user's request to send tables again, or to clear the stored warnings. */
+/** A tombstone for a stored record, which bypasses the transforms and converters. */
+export interface Deletion {
+  readonly deletion: NamedPartition & {
+    readonly key: Buffer
+    readonly headers: readonly { readonly key: string; readonly value: Buffer | null }[]
+  }
+  /** Whether the row still exists, with another encoding of its key or in another partition. */
+  readonly isMoved: boolean
+}
+
+/** A part of a source's batch. */
+export type SourceItem = SourceRecord | SourceMark | (Deletion & { readonly position: SourcePosition })
+
+/** The relation between the topics that a source names and those that receive its records. */
+export interface SourceRoutes {
+  /** Returns the topic that receives a topic's records, or undefined if the transforms decide that for each record. */
+  readonly topicOf: (topic: string) => string | undefined
+  /** Returns the other connectors that write to a topic. */
+  readonly otherWriters: (topic: string) => readonly string[]
+}
+
+/** The topics that a source has written. Methods take the names that `topicOf` returns, and throw KafkaError. */
+export interface SourceTopics extends SourceRoutes {
+  /** Returns the partition counts of the topics that exist. */
+  partitionCounts(topics: readonly string[]): Promise<ReadonlyMap<string, number>>
+  /** Returns the end offset of each partition, or none if the topic does not exist. */
+  ends(topic: string): Promise<readonly number[]>
+  /** Yields the deletions of the keys that have not been written since `ends`. All records must be committed. */
+  deletionsBefore(topic: string, ends: readonly number[]): AsyncIterable<readonly Deletion[]>
+  /** Publishes the warnings for the readers of each topic. An undefined topic stands for all topics of the source. */
+  publishWarnings(warnings: readonly { readonly topic: string | undefined; readonly text: string }[]): void
+}
+
+/** A user's request to send tables again, or to clear the stored warnings. `replace` also deletes all other rows. */
 export type SourceRequest =
-  | { readonly kind: 'snapshot'; readonly tables: readonly string[] }
+  | { readonly kind: 'snapshot'; readonly tables: readonly string[]; readonly replace?: boolean | undefined }
   | { readonly kind: 'dismiss' }
 
 /** A record for a sink. */
@@ -130,7 +163,7 @@ export interface Source {
    * one transaction with its last positions, and small batches may share a transaction. The next batch may be requested
    * before the previous one is committed.
    */
-  read(signal: AbortSignal): AsyncIterable<readonly (SourceRecord | SourceMark)[]>
+  read(signal: AbortSignal): AsyncIterable<readonly SourceItem[]>
   /** Called when all records up to these positions are committed, so that the external system can discard them. */
   stored?(positions: readonly SourceMark['position'][]): void | Promise<void>
   close?(): void | Promise<void>
@@ -140,6 +173,8 @@ export interface Source {
 export interface Progress extends NamedPartition {
   readonly from: number
   readonly to: number
+  /** The leader epoch in which the partition had these offsets, if it is known. A sink should store it with them. */
+  readonly leaderEpoch?: number | undefined
 }
 
 /** Writes to an external system. */
@@ -255,6 +290,7 @@ export interface SourceContext<S extends Settings = Settings> extends TaskContex
   offset(partition: SourceCoordinates): SourceCoordinates | undefined
   /** Returns the committed offsets of all source partitions. */
   offsets(): readonly SourcePosition[]
+  readonly topics: SourceTopics
   /**
    * Reports data that can never be converted to a record. Logs the error and resolves if the data may be skipped, and
    * throws with `errors.tolerance=none`.
@@ -297,7 +333,12 @@ export interface SourceDefinition<S extends Settings = Settings> extends Connect
   /** Opens the source. Throws ConfigError for an invalid config; any other error is retried with backoff. */
   open(context: SourceContext<S>): Promise<Source>
   /** Returns the source offset that passes a request to the task. Throws ConfigError. */
-  request?(config: ConfigValues<S>, stored: readonly SourcePosition[], request: SourceRequest): SourcePosition
+  request?(
+    config: ConfigValues<S>,
+    stored: readonly SourcePosition[],
+    request: SourceRequest,
+    routes: SourceRoutes,
+  ): SourcePosition
 }
 
 /** A sink connector. Up to `tasks.max` tasks share the partitions. */

@@ -1,13 +1,31 @@
 /** Compiles the clauses of a query. Stored, continuous and persistent queries all evaluate them through this class. */
 import { parseTime } from '../../common/time-text.ts'
 import { aggregates } from '../../sql/aggregates.ts'
-import { compile, condition } from '../../sql/compile.ts'
+import { compile, compileCopy, condition } from '../../sql/compile.ts'
+import { type FieldReference, referencesIn, typeCheck } from '../../sql/field-uses.ts'
 import { missingFieldsText } from '../../sql/missing-fields.ts'
 import { type Compute, type Row, type Scope, type SqlRecord, storedKeyOf } from '../../sql/rows.ts'
-import { callsIn, type Expression, type Item, type Query, type Source, sourcesOf, SqlError } from '../../sql/syntax.ts'
+import {
+  callsIn,
+  type Expression,
+  type Item,
+  meaningOf,
+  type Query,
+  type Source,
+  sourcesOf,
+  SqlError,
+} from '../../sql/syntax.ts'
 import { isContainer, type Value } from '../../values/value.ts'
 import { timeOf } from '../../sql/values.ts'
-import { newObservations, type Observations, problemTexts, reporter } from '../../sql/warnings.ts'
+import { isUnavailable, unavailableText } from '../../values/unavailable.ts'
+import {
+  newObservations,
+  type Observations,
+  problemTexts,
+  type Report,
+  reporter,
+  unavailableRemedy,
+} from '../../sql/warnings.ts'
 import { Elements } from './elements.ts'
 import { Grouping } from './grouping.ts'
 import { type CompiledJoin, compileJoin, type Side } from './join-condition.ts'
@@ -31,6 +49,9 @@ export class CompiledQuery {
   readonly #where: (row: Row) => boolean | null
   readonly #having: (row: Row) => boolean | null
   readonly #columns: readonly { readonly name: string; readonly of: Compute | undefined }[]
+  readonly #typeChecks: readonly ReturnType<typeof typeCheck>[]
+  /** Undefined if a reader of the result has seen every earlier state of a row, and can keep an omitted value. */
+  readonly #reportOmitted: Report | undefined
   #lastValue: Value = null
 
   /** Compiles a query. Throws SqlError. */
@@ -57,10 +78,19 @@ export class CompiledQuery {
     this.#resultScope = this.grouping?.resultScope ?? scope
     if (isGrouped && items.some(({ of }) => of === undefined))
       throw new SqlError('"*" cannot be used in a grouped query: list the columns instead.', source)
-    this.#columns = items.map(({ name, of }) => ({ name, of: of && compile(of, this.#resultScope) }))
+    this.#columns = items.map(({ name, of }) => ({
+      name,
+      of: of && (isGrouped ? compile : column)(of, this.#resultScope),
+    }))
     this.#having = having === undefined ? () => true : condition(withItems(having, items), this.#resultScope)
     if (query.emit === 'final' && this.grouping?.windows === undefined)
       throw new SqlError('"emit final" needs a window in "group by", such as tumble(1m).', query.spans.emit)
+    this.#typeChecks = sources.map((_, side) => typeCheck(referencesOf(query), tableScope, side))
+    if (where !== undefined || joins.length > 0 || query.partitionBy !== undefined)
+      this.#reportOmitted = reporter(
+        this.observations,
+        `column {value} is unavailable in {n} row{|s} of the result. ${unavailableRemedy}`,
+      )
     const repeated = items.find(({ name }, index) => items.findIndex((other) => other.name === name) < index)
     if (repeated !== undefined)
       reporter(
@@ -101,6 +131,7 @@ export class CompiledQuery {
   /** Returns a record with its event time. A record that the query cannot use is reported, and gives undefined. */
   admit(side: Side, record: SqlRecord): SqlRecord | undefined {
     if (side === 0) this.#lastValue = record.value ?? this.#lastValue
+    this.#typeChecks[side]?.(record.types)
     return this.#admit[side]?.(record)
   }
 
@@ -120,8 +151,37 @@ export class CompiledQuery {
       else if (name === '__proto__') result = { ...result, [name]: of(row) }
       else result[name] = of(row)
     }
+    if (this.#reportOmitted !== undefined)
+      for (const name in result) if (isUnavailable(result[name])) this.#reportOmitted(name)
     return result
   }
+}
+
+/** Compiles a column of a row. A column that depends on only one field is unchanged if that field is unavailable. */
+function column(expression: Expression, scope: Scope): Compute {
+  const fields = new Set(referencesIn(expression, 'copied').map(({ path }) => meaningOf(path)))
+  if (fields.size !== 1) return compile(expression, scope)
+  let isOmitted = false
+  const of = compileCopy(expression, { ...scope, onUnavailable: () => void (isOmitted = true) })
+  return (row) => {
+    isOmitted = false
+    const value = of(row)
+    return isOmitted ? unavailableText : value
+  }
+}
+
+function referencesOf(query: Query): readonly FieldReference[] {
+  const { items, where, groupBy, having, orderBy, joins, partitionBy, isDistinct } = query
+  // A position that is out of range is reported when its clause is compiled.
+  const resolved = (key: Expression): Expression | undefined =>
+    key.kind === 'value' ? items[Number(key.value) - 1]?.of : (itemFor(key, items) ?? key)
+  return [
+    ...items.flatMap(({ of }) => referencesIn(of, isDistinct ? 'grouped' : 'copied')),
+    ...[where, having && withItems(having, items)].flatMap((clause) => referencesIn(clause, 'computed')),
+    ...groupBy.concat(partitionBy ?? []).flatMap((key) => referencesIn(resolved(key), 'grouped')),
+    ...orderBy.flatMap(({ of }) => referencesIn(resolved(of), 'ordered')),
+    ...joins.flatMap(({ left, right }) => [left, right].flatMap((side) => referencesIn(side, 'equated'))),
+  ]
 }
 
 function sinceOf({ since }: Query, nowMs: number): number {

@@ -1,6 +1,6 @@
 /** Compiles `group by` and the aggregate functions of a query. Stored and continuous queries share these rules. */
 import { type Aggregate, aggregates, distinct, percentiles } from '../../sql/aggregates.ts'
-import { compile, windowNames } from '../../sql/compile.ts'
+import { compile, compileCopy, windowNames } from '../../sql/compile.ts'
 import type { Compute, Row, Scope } from '../../sql/rows.ts'
 import { type Call, type Expression, meaningOf, SqlError } from '../../sql/syntax.ts'
 import { ExactTime } from '../../values/times.ts'
@@ -106,11 +106,12 @@ export class Grouping {
     )
       throw new SqlError(`"${call.name}" takes one argument.`, call)
     const made = call.isDistinct ? distinct(aggregate(fraction)) : aggregate(fraction)
+    const isCount = call.name === 'count' && !call.isDistinct
     this.#callMeanings.push(meaning)
     this.#calls.push({
       call,
       aggregate: made,
-      of: of === undefined ? () => 1 : this.#argument(call, made, compile(of, scope)),
+      of: of === undefined ? () => 1 : this.#argument(call, made, (isCount ? compileCopy : compile)(of, scope)),
     })
     return this.#keyMeanings.length + this.#calls.length - 1
   }

@@ -39,6 +39,8 @@ export interface SendOptions {
   readonly at?: Date | number | string
   /** The target partition. By default it is chosen by the key's hash. */
   readonly partition?: number
+  /** The record's headers, as `read` returns them. */
+  readonly headers?: Readonly<Record<string, string>>
 }
 
 /** The default type of values in tests. It allows access to any field. */
@@ -125,14 +127,14 @@ export class Trial {
   }
 
   /** Sends a record to one of the program's input topics. For a table, a null value deletes the row. */
-  send(topic: string, value: unknown, { key, at, partition }: SendOptions = {}): void {
+  send(topic: string, value: unknown, { key, at, partition, headers: texts = {} }: SendOptions = {}): void {
     const input = this.#steps.find((step) => (step.kind === 'stream' || step.kind === 'table') && step.topic === topic)
     if (input === undefined) throw new Error(`The program does not read "${topic}".`)
     const timestamp = at === undefined ? this.#clock : this.#timeOf(at)
     this.#clock = Math.max(this.#clock, timestamp)
     const codec = (input as { readonly value: unknown }).value as Codec<unknown>
     const bytes = value === null ? null : codec.encode(value)
-    this.#append({ topic, partition, key: key ?? null, value: bytes, timestamp, headers: [] })
+    this.#append({ topic, partition, key: key ?? null, value: bytes, timestamp, headers: Object.entries(texts) })
   }
 
   #timeOf(at: Date | number | string): number {

@@ -11,6 +11,7 @@ import { schedules } from './schedules.ts'
 import { describeOutcome, type Outcome, type Results, summarize } from './table.ts'
 import { playTrial, type Trial } from './trial.ts'
 import { compareReports } from './compare-reports.ts'
+import { comparePipelines } from './compare-pipelines.ts'
 import { compareScripts } from './compare-scripts.ts'
 
 const usage = `Usage: npm run test:releases -- COMMIT|FOLDER|kafka ... [--rounds 3] [--seed 1] [--only REGEX] [--together]
@@ -21,6 +22,7 @@ The exit code is 1 if this build has one. With --together, the builds run at the
 It needs Linux, root, iproute2, nftables, e2fsprogs, loop devices, a JDK, Maven and Python.
 --scripts compares the exit codes and values of command-line scripts instead, and needs none of these.
 --table compares the output of every administrative command under every condition that --only matches, likewise.
+--pipelines upgrades 20 pipelines of capture, queries and sinks in each round, and needs only PostgreSQL.
 
 Schedules: ${Object.keys(schedules).join('; ')}`
 
@@ -34,6 +36,7 @@ const { values: options, positionals } = parseArgs({
     out: { type: 'string', default: 'node_modules/.cache/comparison' },
     scripts: { type: 'boolean', default: false },
     table: { type: 'boolean', default: false },
+    pipelines: { type: 'boolean', default: false },
     help: { type: 'boolean', default: false },
     trial: { type: 'string' },
   },
@@ -116,14 +119,16 @@ if (options.trial !== undefined) {
   for (const event of ['SIGINT', 'SIGTERM', 'disconnect']) process.on(event, () => process.exit())
   process.send(await playTrial(JSON.parse(options.trial), () => (process.send('ready'), once(process, 'message'))))
 } else if (options.help) console.log(usage)
-else if (options.scripts || options.table) {
+else if (options.scripts || options.table || options.pipelines) {
   const programs = new Map<string, string>()
   for (const name of [ownName, ...positionals]) programs.set(name, (await buildOf(name)).program)
-  process.exitCode = (await (options.table
-    ? compareReports(programs, new RegExp(options.only))
-    : compareScripts(programs)))
-    ? 0
-    : 1
+  const seeds = Array.from({ length: Number(options.rounds) }, (_, round) => Number(options.seed) + round)
+  const isEqual = options.pipelines
+    ? comparePipelines(programs, seeds)
+    : options.table
+      ? compareReports(programs, new RegExp(options.only))
+      : compareScripts(programs)
+  process.exitCode = (await isEqual) ? 0 : 1
 } else if (selected.length === 0 || !(Number(options.rounds) >= 1) || process.getuid?.() !== 0) {
   console.error(usage)
   process.exitCode = 2

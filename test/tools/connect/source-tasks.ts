@@ -65,6 +65,8 @@ export class SourceTask {
       report: (detail) => this.reports.push(detail),
       offset: () => this.offset,
       offsets: () => [...this.ledger.values()],
+      // The records reach no cluster, so there are no topics to look at.
+      topics: { topicOf: String, otherWriters: () => [], partitionCounts: async () => new Map(), publishWarnings() {} },
       warn: (text) => this.reports.push(text),
       reject: (reason) => {
         if (this.rejected === undefined) return Promise.reject(reason)

@@ -5,7 +5,7 @@ import { sqlSink } from '../../../lib/tools/connect/connectors/sql-sink.ts'
 import { parseAddress } from '../../../lib/tools/connect/connectors/sql/address.ts'
 import { openDatabase } from '../../../lib/tools/connect/connectors/sql/database.ts'
 import { parseJson } from '../../../lib/values/json.ts'
-import { OrderError, type SinkRecord } from '../../../lib/tools/connect/types.ts'
+import { OrderError, RetryError, type SinkRecord } from '../../../lib/tools/connect/types.ts'
 import { assertMatch, assertRejects } from '../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { chooseSeed, repeatRoundCommand, rounds, seeded } from '../../support/seed.ts'
@@ -190,6 +190,96 @@ async function testUnits(t: Test, url: string): Promise<void> {
   t.strictSame(await read('people', 'born lap'), ['1970-01-20 00:00:00 00:01:10', '1985-06-01 00:00:00 null'])
 }
 
+/** Each trigger rejects the row with the id 2. The messages resemble those of other errors. */
+async function testErrors(t: Test, url: string): Promise<void> {
+  const { kind, run, read, write } = await scene(t, url)
+  const raise = (code: string) => `raise exception using errcode = '${code}', message = 'MESSAGE'`
+  const signal = (code: number) => `signal sqlstate '45000' set mysql_errno = ${code}, message_text = 'MESSAGE'`
+  const errors = {
+    postgresql: {
+      skipped: [raise('P0001'), raise('22012')],
+      retried: [raise('57014'), raise('55P03')],
+      failed: [raise('XX000'), raise('2200H')],
+    },
+    mysql: { skipped: [signal(1644)], retried: [signal(1969), signal(1317), signal(3024)], failed: [signal(1105)] },
+    sqlite: { skipped: ["select raise(abort, 'MESSAGE')"], failed: ['select abs(-9223372036854775807 - 1)'] },
+  }[kind]
+  const messages = ['account is locked', 'connection lost', 'no such table', 'ON CONFLICT clause does not match']
+  let count = 0
+  for (const [expected, statements] of Object.entries(errors))
+    for (const statement of statements.flatMap((text) => messages.map((message) => text.replace('MESSAGE', message)))) {
+      const table = `guarded${count++}`
+      await run(`create table ${table} (id int primary key)`)
+      const [trigger, body] = [
+        `create trigger ${table} before insert on ${table} for each row`,
+        `if new.id = 2 then ${statement}; end if;`,
+      ]
+      if (kind === 'postgresql')
+        await run(`create function ${table}() returns trigger as $$ begin ${body} return new; end $$ language plpgsql`)
+      const action = {
+        postgresql: `execute function ${table}()`,
+        mysql: `begin ${body} end`,
+        sqlite: `when new.id = 2 begin ${statement}; end`,
+      }
+      await run(`${trigger} ${action[kind]}`)
+      const outcome = await write(
+        table,
+        {},
+        [1, 2, 3].map((id) => [id, '{}']),
+      ).then(
+        ({ rejected }) => (rejected.join() === '1' ? 'skipped' : rejected),
+        (error) => (error instanceof RetryError ? 'retried' : 'failed'),
+      )
+      t.strictSame([outcome, await read(table, 'id')], [expected, expected === 'skipped' ? ['1', '3'] : []], statement)
+    }
+  if (kind !== 'sqlite') return
+  await run('create table typed (id integer primary key, n integer) strict')
+  t.strictSame((await write('typed', {}, [[1, '{"n":"x"}']])).rejected, [0])
+}
+
+async function testKeySpellings(t: Test, url: string): Promise<void> {
+  const { run, read } = await scene(t, url)
+  const long = (day: number) => `2026-12-0${day}T00:00:00.000Z`
+  const short = (day: number) => `2026-12-0${day}`
+  const record = (day: number, n: number | null) => ({
+    key: { data: long(day) },
+    namedKey: { data: { day: short(day) } },
+    value: { data: n === null ? null : { day: short(day), n } },
+  })
+  const scenes = {
+    old: [[long(1), long(2)], [`${long(1)} 5`, `${long(3)} 6`], 0],
+    recent: [[short(1), short(2)], [`${short(1)} 5`, `${short(3)} 6`], 0],
+    mixed: [[long(1), short(2)], [`${long(1)} 5`, `${short(3)} 6`], 0],
+    fresh: [[], [`${short(1)} 5`, `${short(3)} 6`], 0],
+    doubled: [[long(1), short(1)], [`${short(1)} 5`, `${long(1)} 0`, `${short(3)} 6`], 1],
+  }
+  for (const [topic, [stored, rows, warned]] of Object.entries(scenes)) {
+    await run(`create table ${topic} (day varchar(30) primary key, n int)`)
+    for (const key of stored) await run(`insert into ${topic} values ('${key}', 0)`)
+    const warnings = []
+    const config = {
+      'connection.url': url,
+      'insert.mode': 'upsert',
+      'pk.mode': 'record_key',
+      'pk.fields': 'day',
+      'delete.enabled': 'true',
+    }
+    const sink = await openSink(sqlSink, config, { warn: (text) => warnings.push(text) })
+    const records = [record(1, 5), record(2, null), record(3, 6)].map((own) => ({ ...own, topic }))
+    await sink.write(records, []).finally(() => sink.close())
+    t.strictSame([await read(topic, 'day n', 'day'), warnings.length], [rows, warned], topic)
+  }
+}
+
+async function testWideKey(t: Test, url: string): Promise<void> {
+  const { read } = await scene(t, url)
+  const config = { 'connection.url': url, 'insert.mode': 'upsert', 'pk.mode': 'record_value', 'auto.create': 'true' }
+  const sink = await openSink(sqlSink, config, {})
+  const value = { data: { a: 'a', b: 'b', c: 'c', d: 'd', id: 1 } }
+  await sink.write([{ topic: 'wide', key: { data: null }, value }], []).finally(() => sink.close())
+  t.strictSame(await read('wide', 'a d'), ['a d'])
+}
+
 const urls = {
   SQLite: `jdbc:sqlite:${join(folder, 'test.db')}?foreign_keys=true&synchronous=off`,
   PostgreSQL: postgres?.url,
@@ -200,5 +290,8 @@ for (const [name, url] of Object.entries(urls))
     await t.test('a batch equals single statements in each insert mode', (t) => testRandomBatches(t, url))
     await t.test('keeps every digit, or warns that a column rounds', (t) => testDigits(t, url))
     await t.test('rejects only the record that violates a foreign key', (t) => testReferences(t, url))
+    await t.test('skips a record only for the code of a data error', (t) => testErrors(t, url))
+    await t.test('keeps the spelling that a text key already has', (t) => testKeySpellings(t, url))
+    await t.test('creates a table with four text keys', (t) => testWideKey(t, url))
     await t.test('takes the unit of a number from the config, or names that setting', (t) => testUnits(t, url))
   })

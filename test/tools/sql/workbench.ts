@@ -9,7 +9,7 @@ import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { type Child, runChild, startChild } from '../../support/children.ts'
 import { program, removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { until } from '../../support/waiting.ts'
-import { startWorker } from '../connect/workers.ts'
+import { startWorkerOf } from '../connect/workers.ts'
 import { openCluster } from '../../../lib/client/api/open-cluster.ts'
 import { readRanges, wholeRanges } from '../../../lib/client/consumer/ranges.ts'
 import { storedRanges } from '../../../lib/tools/cli/sql/sql-outputs.ts'
@@ -34,8 +34,9 @@ export async function openWorkbench() {
   const client = { bootstrapServers: cluster.bootstrap }
   const [admin, producer] = [new Admin(client), new Producer(client)]
   const children: Child[] = []
+  let build = program
   const argsOf = (args: readonly string[]) => [
-    program,
+    build,
     ...args,
     ...(args.includes('--url') ? [] : ['--bootstrap', cluster.bootstrap]),
   ]
@@ -64,6 +65,8 @@ export async function openWorkbench() {
   }
   return {
     ...{ client, admin, producer, folder, attempt, stop, printed, records },
+    /** Selects the build of the commands and workers that start from now on. */
+    use: (script: string) => void (build = script),
     write: (name: string, text: string) => writeFile(join(folder, name), text),
     /** Runs a command that must succeed. */
     async samsa(...args: string[]) {
@@ -88,7 +91,7 @@ export async function openWorkbench() {
       )
     },
     async worker() {
-      const worker = await startWorker(cluster.bootstrap)
+      const worker = await startWorkerOf(build, cluster.bootstrap, [])
       children.push(worker.child)
       const add = async (name: string, config: object) => {
         const { status, json } = await worker.ask('PUT', `/connectors/${name}/config`, config)

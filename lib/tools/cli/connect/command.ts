@@ -34,8 +34,12 @@ export function addConnect(program: CliCommand): void {
   declareRestCommand(connect, 'snapshot', 'send all rows of captured tables again, while changes continue to stream')
     .argument('<name>', 'change data capture connector')
     .argument('<tables...>', 'tables, as SCHEMA.TABLE')
+    .option('--replace', "also delete every other row from the tables' topics, so that their copies become equal")
     .dryRunOption()
-    .examples('samsa connect snapshot shop-changes public.orders')
+    .examples(
+      'samsa connect snapshot shop-changes public.orders',
+      'samsa connect snapshot shop-changes public.orders --replace',
+    )
     .handler(async () => (await load()).connectSnapshot)
   declareChange(connect, 'dismiss', 'clear the stored warnings of change data capture').handler(loadChange, 'dismiss')
   declareChange(connect, 'delete', 'delete connectors, but keep their offsets').handler(loadChange, 'delete')

@@ -220,13 +220,19 @@ export async function connectChange(
 export async function connectSnapshot(
   name: string,
   tables: readonly string[],
-  flags: ConnectChangeFlags,
+  flags: ConnectChangeFlags & { readonly replace?: boolean },
 ): Promise<number> {
-  const path = `${pathOf(name)}/snapshot?dryRun=${flags.dryRun === true}`
-  const json = await callWorker<object>(flags, 'POST', path, { tables })
+  const { replace } = flags
+  const request = (isDryRun: boolean): Promise<{ readonly replace?: boolean }> =>
+    callWorker(flags, 'POST', `${pathOf(name)}/snapshot?dryRun=${isDryRun}`, { tables, replace })
+  // An earlier release would ignore the flag.
+  if (replace === true && (await request(true)).replace !== true)
+    throw new Failure(exit.failed, 'the worker cannot replace a table.', { advice: 'Upgrade all workers first.' })
+  const json = await request(flags.dryRun === true)
+  const others = replace === true ? ', and delete all other rows from its topic' : ''
   if (flags.dryRun === true)
     showPreview(
-      { json, would: tables.map((table) => `send all rows of ${table} again.`), notChecked: [permission] },
+      { json, would: tables.map((table) => `send all rows of ${table} again${others}.`), notChecked: [permission] },
       flags,
     )
   else if (flags.json === true) printJson(json)

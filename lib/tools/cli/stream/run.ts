@@ -8,6 +8,9 @@ import { withCluster } from '../shared/with-cluster.ts'
 import { exit } from '../../common/failure.ts'
 import { onInterrupt } from '../shared/interruption.ts'
 import { say } from '../shared/output.ts'
+import { visible } from '../../common/visible-text.ts'
+import { sourceTopics } from '../../streams/plan.ts'
+import { InputWarnings } from './input-warnings.ts'
 import { loadPrograms } from './load-program.ts'
 import { runProcesses } from './processes.ts'
 import { startupFailure, warnOfMissingTransactions } from '../shared/startup-failure.ts'
@@ -48,7 +51,13 @@ export async function streamRun(file: string, flags: StreamRunFlags): Promise<nu
           throw startupFailure(programFailure(error, graph.name, reword), `stream ${file}`)
         }),
       )
+      const inputs = new InputWarnings(cluster, sourceTopics(graphs.flatMap(({ steps }) => steps)))
+      // The runs decide the outcome, and the end of the command closes the connections of this reader.
+      inputs
+        .follow(({ topic, message }) => say(`Warning about "${topic}": ${visible(message)}.`), ended.signal)
+        .catch(() => undefined)
       await Promise.allSettled(runs)
+      ended.abort()
       interrupted.removeListeners()
       await Promise.all(runs)
     })

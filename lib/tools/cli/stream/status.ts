@@ -9,7 +9,10 @@ import { withCluster } from '../shared/with-cluster.ts'
 import { exit } from '../../common/failure.ts'
 import { groupFailure } from '../shared/group-failure.ts'
 import { plural } from '../../../common/quantities.ts'
-import { print, printJson, table } from '../shared/output.ts'
+import { KafkaError } from '../../../client/errors.ts'
+import { InputWarnings } from './input-warnings.ts'
+import { print, printJson, say, table } from '../shared/output.ts'
+import { visible } from '../../common/visible-text.ts'
 import { isoTime } from '../shared/time.ts'
 
 /**
@@ -42,7 +45,17 @@ export async function streamStatus(name: string, flags: ClientFlags): Promise<nu
       }
     }).sort((a, b) => (a.topic < b.topic ? -1 : 1))
     const processes = group.members.length
-    if (flags.json === true) printJson({ program: name, state: group.state, processes, topics })
+    const warnings = await new InputWarnings(
+      cluster,
+      topics.map(({ topic }) => topic),
+    )
+      .read()
+      .catch((error: unknown) => {
+        if (!(error instanceof KafkaError)) throw error
+        say(`samsa: warning: the warnings of change data capture are unknown: ${error.message}`)
+        return null
+      })
+    if (flags.json === true) printJson({ program: name, state: group.state, processes, topics, warnings })
     else {
       print(`${name}: ${group.state}, ${plural(processes, 'process', 'processes')}\n`)
       const rows = topics.map((row) => [
@@ -55,6 +68,7 @@ export async function streamStatus(name: string, flags: ClientFlags): Promise<nu
         row.failed,
       ])
       print(table(['TOPIC', 'PARTITIONS', 'LAG', 'TIME', 'LATE', 'UNMATCHED', 'FAILED'], rows))
+      for (const { topic, message } of warnings ?? []) print(`Warning about "${topic}": ${visible(message)}.`)
     }
     return exit.ok
   })

@@ -5,7 +5,7 @@
  */
 import { splitList } from '../../../config/define.ts'
 import { backoffMs } from '../../../common/backoff.ts'
-import { ConfigError, defineSource, type Source, type SourceMark, type SourceRecord } from '../types.ts'
+import { ConfigError, defineSource, type Source, type SourceItem, type SourceMark } from '../types.ts'
 import { delay } from '../../../io/delay.ts'
 import { loadPg, type PgClient } from './pg.ts'
 import { Capture } from './postgres/capture.ts'
@@ -65,12 +65,12 @@ export const postgresChanges = defineSource({
     splitList(texts.get('snapshot.select.statement.overrides') ?? '').map(
       (table) => `snapshot.select.statement.overrides.${table}`,
     ),
-  request(config, stored, request) {
+  request(config, stored, request, routes) {
     if (config['snapshot.mode'] === 'initial_only')
       throw new ConfigError(
         'A connector with snapshot.mode=initial_only ends after its snapshot. Delete its offsets to start again.',
       )
-    return encodeRequest(config['topic.prefix'], stored, request)
+    return encodeRequest(config, stored, request, routes)
   },
   async examine(config) {
     const client = await connect(config).catch(() => undefined)
@@ -91,7 +91,7 @@ export const postgresChanges = defineSource({
   },
 })
 
-type Batch = readonly (SourceRecord | SourceMark)[]
+type Batch = readonly SourceItem[]
 
 const retryMs = { first: 500, max: 30_000 }
 /** The interval for checking whether an offset has been committed. */
@@ -114,7 +114,7 @@ class PostgresChanges implements Source {
     const server = context.config['topic.prefix']
     const ledger: Ledger = new Ledger(server, context.offsets(), (text) => status.log(text))
     const status = new CaptureStatus(context, ledger)
-    const applyRequests = requestApplier(server, ledger)
+    const applyRequests = requestApplier(context, ledger)
     this.#context = context
     this.#task = { context, capture: new Capture(context.config), ledger, status }
     this.#partition = { server }

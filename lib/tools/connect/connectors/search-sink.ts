@@ -3,7 +3,7 @@ import { formatJson } from '../../../values/json.ts'
 import { plainText, toJson } from '../schema-json.ts'
 import { isFields } from '../transforms/definition.ts'
 import { defineSink, RetryError, setting, type Sink, type SinkContext, type SinkRecord } from '../types.ts'
-import { isUnavailable } from './postgres/placeholder.ts'
+import { isUnavailable } from '../../../values/unavailable.ts'
 import { basicAuthorization, jsonOf, withoutCredentials } from '../../../client/http/send.ts'
 import { send } from './requests.ts'
 

@@ -15,6 +15,7 @@ import { idOf, type Step } from './sql/batching.ts'
 import { type Change, toChange } from './sql/changes.ts'
 import type { Database } from './sql/database.ts'
 import { classifyError, isDisconnected, isTemporary } from './sql/error-kinds.ts'
+import { withStoredSpellings } from './sql/key-spellings.ts'
 import { OffsetTable } from './sql/offsets.ts'
 import { sqlSettings } from './sql/settings.ts'
 import { type InsertMode, Table } from './sql/table.ts'
@@ -198,14 +199,14 @@ class SqlSink implements Sink {
         if (change === undefined) continue
         const table = this.#tableOf(database, record.topic, [...change.key.keys()])
         table.need(change.row ?? change.key)
-        changes.push({ record, table, key: change.key, row: change.row })
+        changes.push({ record, table, key: change.key, canonicalKey: change.canonicalKey, row: change.row })
       } catch (error) {
         await reject(record, error as Error)
       }
     }
     for (const table of new Set(changes.map((change) => change.table))) await table.fit()
     const steps: Step[] = []
-    for (const { record, table, key, row } of changes) {
+    for (const { record, table, key, row } of await withStoredSpellings(changes, warn)) {
       try {
         const values = [...table.convert(key).values()]
         steps.push({ record, table, key: values, id: idOf(table, values), row: row && table.convert(row) })

@@ -58,19 +58,34 @@ export function transformChain(texts: ResolvedConfig, warn: (text: string) => vo
       )
     names.push(...settingNames({ ...common, ...definition.settings }).map((name) => prefix + name))
     const config = settingValues(definition.settings, texts, prefix)
-    return { apply: definition.make(config, side === 'Key' ? 'key' : 'value', warn), predicate, negate }
+    return { apply: definition.make(config, side === 'Key' ? 'key' : 'value', warn), predicate, negate, className }
   }
   const predicatesByAlias = new Map(
     splitList(texts.get('predicates') ?? '').map((alias) => [alias, make('predicate', alias, predicates).apply]),
   )
-  const steps = splitList(texts.get('transforms') ?? '').map((alias): Transform => {
-    const { apply, predicate: name, negate } = make('transform', alias, transforms)
-    if (name === null) return apply
-    const predicate = predicatesByAlias.get(name)
-    if (predicate === undefined) throw new ConfigError(`transforms.${alias}.predicate: unknown predicate "${name}".`)
-    return (record) => (predicate(record) === negate ? record : apply(record))
+  const steps = splitList(texts.get('transforms') ?? '').map((alias) => {
+    const { apply, predicate: name, negate, className } = make('transform', alias, transforms)
+    const predicate = name === null ? undefined : predicatesByAlias.get(name)
+    if (name !== null && predicate === undefined)
+      throw new ConfigError(`transforms.${alias}.predicate: unknown predicate "${name}".`)
+    return {
+      apply,
+      className,
+      selects: (record: ConnectRecord) => predicate === undefined || predicate(record) !== negate,
+    }
   })
   const apply = <R extends ConnectRecord>(record: R): R | undefined =>
-    steps.reduce<R | undefined>((changed, step) => changed && step(changed), record)
-  return { apply, names }
+    steps.reduce<R | undefined>(
+      (changed, step) => (changed && step.selects(changed) ? step.apply(changed) : changed),
+      record,
+    )
+  /** See `SourceRoutes.topicOf`. */
+  const topicOf = (topic: string): string | undefined => {
+    let record: ConnectRecord | undefined = { topic, key: { data: {} }, value: { data: {} } }
+    for (const step of steps)
+      if (record !== undefined && step.className.endsWith('Router') && step.selects(record))
+        record = step.className === 'RegexRouter' ? step.apply(record) : undefined
+    return record?.topic
+  }
+  return { apply, names, topicOf }
 }

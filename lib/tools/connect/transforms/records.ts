@@ -122,7 +122,9 @@ const extractNewRecordState = defineTransform(
       if (event === null) return keepsTombstones && !isRedundant ? record : undefined
       if (!isFields(event) || !('op' in event) || !('after' in event || 'before' in event)) return record
       if (event['op'] === 't')
-        return void warn(`ExtractNewRecordState drops the truncate event of ${record.topic}, so copies keep their rows`)
+        return void warn(
+          `ExtractNewRecordState drops the truncate event of ${record.topic}, so copies keep their rows until "samsa connect snapshot --replace"`,
+        )
       const isDeleted = event['op'] === 'd'
       if (isDeleted && !rewrites && !nullsDeletions) return undefined
       const headers = readHeaders(event).map(([key, data]): Header => ({ key, data }))

@@ -1,7 +1,8 @@
 /** The steps of `create table … from table`, in which an update or a delete retracts the row's earlier effect. */
 import type { Step, StepOf } from '../../streams/core/graph.ts'
 import type { Value } from '../../../values/value.ts'
-import { noHeaders, type QuerySteps } from './query-steps.ts'
+import { noHeaders } from './expression-types.ts'
+import type { QuerySteps } from './query-steps.ts'
 import { meaningOf } from '../../../sql/syntax.ts'
 import type { CompiledQuery } from '../compiled-query.ts'
 import type { Row, SqlRecord } from '../../../sql/rows.ts'
@@ -28,8 +29,8 @@ export function changingTable(steps: QuerySteps, records: Step): Step {
     steps.add({ kind: 'stateful', name, from: [from], signature, apply })
   const { grouping } = compiled
   if (grouping === undefined) return stateful('rows', records, projection(compiled))
-  const changes = stateful('rows', records, contributions(compiled, grouping))
-  return stateful('groups', steps.repartitioned(changes, 'groups'), aggregation(compiled, grouping))
+  const changes = stateful('rows', records, contributions(steps, grouping))
+  return stateful('groups', steps.repartitioned(changes, 'groups'), aggregation(steps, grouping))
 }
 
 /** Returns a record's row, or undefined if the record is a tombstone or does not satisfy `where`. */
@@ -54,14 +55,15 @@ function projection(compiled: CompiledQuery): StepOf<'stateful'>['apply'] {
 }
 
 /** Stores what each row contributes to its group, and emits a `Change` for each group that a record affects. */
-function contributions(compiled: CompiledQuery, grouping: Grouping): StepOf<'stateful'>['apply'] {
+function contributions({ compiled, types }: QuerySteps, grouping: Grouping): StepOf<'stateful'>['apply'] {
   const groupOf = (packed: unknown): string | undefined =>
     packed === undefined ? undefined : keyOf(unpack(grouping.keysOf(packed as Group)) as Value)
   return (record, about, emit, store) => {
     const row = rowOf(compiled, record as SqlRecord)
     const [before, now] = [store.get(about.key ?? ''), row && pack(grouping.inputOf(row).slice(0, -1))]
     const [from, to] = [groupOf(before), groupOf(now)]
-    const send = (key: string, change: Change): void => emit(change, { ...about, key, headers: noHeaders })
+    const headers = row === undefined ? noHeaders : types.headersFor(row)
+    const send = (key: string, change: Change): void => emit(change, { ...about, key, headers })
     // A total has a row even if no record satisfies `where`.
     if (grouping.isTotal && store.get('', 1) === undefined) {
       store.set('', true, 1)
@@ -74,11 +76,12 @@ function contributions(compiled: CompiledQuery, grouping: Grouping): StepOf<'sta
   }
 }
 
-function aggregation(compiled: CompiledQuery, grouping: Grouping): StepOf<'stateful'>['apply'] {
-  const headers = new OutputHeaders(compiled)
+function aggregation({ compiled, types }: QuerySteps, grouping: Grouping): StepOf<'stateful'>['apply'] {
+  const headers = new OutputHeaders(compiled, types)
   const calls = grouping.calls.map(({ name }) => retractables[name] as Retractable)
   return (change, about, emit, store) => {
     const groupKey = about.key ?? ''
+    types.receive(about)
     const [removed, added] = unpack(change) as readonly [GroupInput | null, GroupInput | null]
     const stored = unpack(store.get(groupKey)) as StoredGroup | undefined
     const [keys, earlierSize, earlier, wasWritten] = stored ?? [grouping.keysOf(added ?? []), 0, [], false]

@@ -11,8 +11,10 @@ import { meaningOf } from '../../../sql/syntax.ts'
 import { OutputHeaders, recordKeyOf } from './output-records.ts'
 import type { ResultRow } from '../compiled-query.ts'
 
+type Mergeable = Required<Omit<Aggregation, 'onInput'>>
+
 /** A group ends with the checksum of the `having` clause, if any, under which it last changed. */
-function groupAggregation(grouping: Grouping, having: string | undefined): Required<Aggregation> {
+function groupAggregation(grouping: Grouping, having: string | undefined): Mergeable {
   const { length } = grouping.start()
   const changed = (stored: unknown, change: (group: Group) => void): unknown => {
     const group = unpack(stored) as Group
@@ -37,7 +39,7 @@ interface SessionState {
   readonly obsolete: readonly number[]
 }
 
-function sessionAggregation(inner: Required<Aggregation>): Aggregation {
+function sessionAggregation(inner: Mergeable): Aggregation {
   return {
     start: (): SessionState => ({ group: inner.start(), starts: [], obsolete: [] }),
     add({ group, starts }: SessionState, input: GroupInput): SessionState {
@@ -64,8 +66,9 @@ export function groupOutput(
   const isFinal = compiled.query.emit === 'final'
   const having = compiled.query.having && steps.signature(meaningOf(compiled.query.having))
   const aggregation = groupAggregation(grouping, having)
-  const headers = new OutputHeaders(compiled)
-  const groups = steps.groups(rows, grouping, hasSessions ? sessionAggregation(aggregation) : aggregation)
+  const headers = new OutputHeaders(compiled, steps.types)
+  const inner = hasSessions ? sessionAggregation(aggregation) : aggregation
+  const groups = steps.groups(rows, grouping, { ...inner, onInput: (about) => steps.types.receive(about) })
   // Formatting a time is slow, and consecutive results usually have the same window.
   let lastStart = new Date(NaN)
   const timeAt = (ms: number): Date =>

@@ -4,11 +4,12 @@ import { isContainer, jsonOrText, jsonText, type Value } from '../../../values/v
 import { keyOf } from '../../../sql/comparison.ts'
 import { type DeclaredType, fieldTypes, formatTypes, memberType } from '../../../values/types.ts'
 import type { Row, SqlRecord } from '../../../sql/rows.ts'
-import { keyHeader, schemaHeaders, typeHeader } from '../../../values/headers.ts'
+import { keyHeader, movedHeader, schemaHeaders, typeHeader } from '../../../values/headers.ts'
 import { typeOfValue } from '../../../values/record-value.ts'
 import type { CompiledQuery, ResultRow } from '../compiled-query.ts'
 import { keyBytes } from '../../../common/key-text.ts'
-import { type Expression, meaningOf, sourcesOf } from '../../../sql/syntax.ts'
+import { type Expression, meaningOf } from '../../../sql/syntax.ts'
+import { ExpressionTypes } from './expression-types.ts'
 
 type Headers = About['headers']
 
@@ -64,7 +65,8 @@ export function tombstoneHeaders(row: SqlRecord): Headers {
 
 /** Builds the headers that name the key columns and declare the types of one query's output. */
 export class OutputHeaders {
-  readonly #sources: readonly string[]
+  readonly #types: ExpressionTypes
+  readonly #keys: readonly Expression[]
   readonly #columns: ReadonlyMap<string, Expression | undefined>
   readonly #keyNames: readonly string[]
   /** The description of every row's key, if all key columns are selected. */
@@ -72,9 +74,10 @@ export class OutputHeaders {
   /** Consecutive rows usually have the same description, and then share their headers. */
   #last: { readonly parts: readonly unknown[]; readonly headers: Headers } | undefined
 
-  constructor({ query, keyExpressions }: CompiledQuery) {
+  constructor({ query, keyExpressions }: CompiledQuery, types = new ExpressionTypes(query)) {
     const { items } = query
-    this.#sources = sourcesOf(query).map(({ name }) => name)
+    this.#types = types
+    this.#keys = keyExpressions
     this.#columns = new Map(items.map(({ name, of }) => [name, of]))
     const selected = keyExpressions.map((key) => items.find(({ of }) => of && meaningOf(of) === meaningOf(key))?.name)
     this.#keyNames = keyExpressions.map(
@@ -85,7 +88,9 @@ export class OutputHeaders {
 
   /** Returns the headers of a row that keeps the key of its first record. Without a result, the row is deleted. */
   withCopiedKey(result: ResultRow | undefined, row: Row): Headers {
-    return this.#build(copiedKey(row.records[0] as SqlRecord), result, row)
+    const record = row.records[0] as SqlRecord
+    const headers = this.#build(copiedKey(record), result, row)
+    return record.value === null && movedHeader in record.headers ? [...headers, [movedHeader, '']] : headers
   }
 
   /** Returns the headers of a row whose key consists of the first of these values. */
@@ -93,7 +98,11 @@ export class OutputHeaders {
     if (this.#keyNames.length === 0) return this.#build({}, result, row)
     if (result !== undefined && this.#selectedKey !== undefined) return this.#build(this.#selectedKey, result, row)
     const columns = Object.fromEntries(this.#keyNames.map((name, index) => [name, values[index] ?? null]))
-    return this.#build({ columns: jsonText(columns), type: typeOfValue(columns) }, result, row)
+    const types = this.#keys.map((key, index) => {
+      const value = values[index] ?? null
+      return [this.#keyNames[index] ?? '', typeOfValue(value) ?? this.#types.of(key, value, row)] as const
+    })
+    return this.#build({ columns: jsonText(columns), type: fieldTypes(types) }, result, row)
   }
 
   #build(key: KeyDescription, result: ResultRow = {}, row: Row): Headers {
@@ -109,19 +118,14 @@ export class OutputHeaders {
     return (this.#last = { parts, headers: headersOf(key, types) }).headers
   }
 
-  #typeOf(name: string, value: Value, { records }: Row): DeclaredType | undefined {
+  #typeOf(name: string, value: Value, row: Row): DeclaredType | undefined {
     const own = typeOfValue(value)
     if (own !== undefined) return own
-    const expression = this.#columns.get(name)
+    const expression = this.#columns.get(name) ?? { kind: 'path', parts: [name], at: 0, end: 0 }
+    const type = this.#types.of(expression, value, row)
     // The first result of a calculation may be a whole number by chance.
-    if (expression !== undefined && expression.kind !== 'path')
-      return typeof value === 'number' && !isInteger(expression) ? 'number' : undefined
-    if (records.every((record) => record?.types === undefined)) return undefined
-    const parts = expression?.parts ?? [name]
-    const side = parts.length > 1 ? this.#sources.indexOf(String(parts[0])) : -1
-    const record =
-      records[side] ?? records.find((candidate) => Object.hasOwn(Object(candidate?.value) as object, parts[0] ?? ''))
-    return parts.slice(side < 0 ? 0 : 1).reduce(memberType, record?.types?.value)
+    const isCalculated = expression.kind !== 'path' && typeof value === 'number' && !isInteger(expression)
+    return type ?? (isCalculated ? 'number' : undefined)
   }
 }
 

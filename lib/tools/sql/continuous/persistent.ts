@@ -3,7 +3,7 @@ import { defaultGraceMs, type Graph, type Step, type StepOf } from '../../stream
 import type { InputRecord } from '../../streams/core/types.ts'
 import type { Side } from '../join-condition.ts'
 import { type Compute, type Row, type SqlRecord, storedKeyOf } from '../../../sql/rows.ts'
-import { expressionsIn, type Source, type Statement } from '../../../sql/syntax.ts'
+import type { Source, Statement } from '../../../sql/syntax.ts'
 import { parseStatements } from '../../../sql/parser.ts'
 import { CompiledQuery } from '../compiled-query.ts'
 import { checkStatement } from './statement-rules.ts'
@@ -14,7 +14,9 @@ import { defaultIdleMs } from '../../streams/core/task-time.ts'
 import { changingTable } from './changing-table.ts'
 import { joinTable } from './table-join.ts'
 import { groupOutput } from './group-output.ts'
-import { ownFields } from '../../../sql/paths.ts'
+import { deletionCheck, keepsTombstones, lossyStreamBefore, lossyStreamText } from './derived-tables.ts'
+import { unavailableRemedy } from '../../../sql/warnings.ts'
+import { SkipError } from '../../streams/core/failures.ts'
 import { FetchedRecord } from '../../../sql/fetched-record.ts'
 import { isContainer, jsonOrText } from '../../../values/value.ts'
 
@@ -57,6 +59,7 @@ export function compileStatements(text: string, deps: PersistentDeps): readonly 
     const compiled = new CompiledQuery(query, NaN, (warning) => deps.onWarning(warning, topic))
     const partitionKey = query.partitionBy && compiled.compileOverResult(query.partitionBy)
     checkStatement(statement, compiled, all)
+    compiled.observations.onUnavailable = skipUnavailable
     return { statement, steps: new QuerySteps(compiled, settings), partitionKey }
   })
   const earlier: PersistentQuery[] = []
@@ -73,6 +76,8 @@ export function compileStatements(text: string, deps: PersistentDeps): readonly 
         `"time by" is not the time of "${unrelated.topic}", so records of a backlog can be late. Move it to the statement that reads the input.`,
         topic,
       )
+    const stream = lossyStreamBefore(statement, all)
+    if (stream !== undefined) deps.onWarning(lossyStreamText(stream, statement), topic)
     // Without the writer's time, a pause between its windows would look like quiet input.
     const time = {
       idleAfterMs: defaultIdleMs,
@@ -82,6 +87,12 @@ export function compileStatements(text: string, deps: PersistentDeps): readonly 
     earlier.push({ statement, graph: { name: topic, steps: steps.all, errorTopic: undefined, ...time } })
   }
   return earlier
+}
+
+/** A later record with the value, such as a row of a snapshot, corrects a table, so stopping would help nobody. */
+function skipUnavailable(field: string): never {
+  const remedy = `The result is outdated until its row arrives with that value. ${unavailableRemedy}`
+  throw new SkipError({ summary: `skipped because "${field}" is unavailable`, remedy })
 }
 
 /** Adds the steps that emit result rows, or undefined to delete a row. */
@@ -99,12 +110,7 @@ function results(steps: QuerySteps, partitionKey: Compute | undefined, placement
   const rows = steps.rows(records)
   if (grouping !== undefined) return groupOutput(steps, rows, grouping, partitionKey)
   const headers = new OutputHeaders(compiled)
-  // A query that selects a built-in column such as _key can describe a tombstone, so it keeps that row.
-  const passesTombstones = expressionsIn(query.items).every(
-    (part) =>
-      part.kind !== 'isNull' &&
-      (part.kind !== 'path' || !part.parts.some((name) => ownFields.has(String(name).toLowerCase()))),
-  )
+  const passesTombstones = keepsTombstones(query)
   return steps.process(rows, 'select', (given, about, emit) => {
     const row = given as Row
     const record = row.records[0] as SqlRecord
@@ -152,12 +158,14 @@ function source(steps: QuerySteps, read: Source, side: Side, placement: Placemen
   const from =
     steps.all.find((step) => step.kind === 'stream' && step.topic === topic) ?? input(steps, read, side, placement)
   const watchChanges = changeWatcher(read, placement)
+  const checkDeletion = side === 0 ? deletionCheck(placement.statement, placement.all) : undefined
   let count = 0
   return steps.process(from, 'from', (value, about, emit) => {
     const { record, timed } = value as SourceValue
     const fetched = new FetchedRecord(about, record)
     const admitted =
       time === undefined ? compiled.admit(side, fetched) : timed && { ...timed, partition: about.partition }
+    if (record.value === null && record.key !== null) checkDeletion?.()
     if (admitted !== undefined) emit(admitted, about)
     if (count++ === 0 || record.value === null) watchChanges(fetched)
     const missing = side === 0 && fieldChecks.has(count) ? compiled.missingFields : undefined

@@ -9,6 +9,7 @@ import type { CompiledQuery } from '../compiled-query.ts'
 import type { Grouping } from '../grouping.ts'
 import { type CompiledJoin, joinKeyOf } from '../join-condition.ts'
 import { pack, packRecord, packRecords, unpackRecord, unpackRecords } from './stored-values.ts'
+import { ExpressionTypes, noHeaders } from './expression-types.ts'
 import type { Value } from '../../../values/value.ts'
 
 /** The settings in which persistent queries and `--follow` differ. */
@@ -18,18 +19,17 @@ export interface StepSettings {
   readonly isPartitioned: boolean
 }
 
-/** The headers of the records in internal topics, whose values carry their own types. */
-export const noHeaders: About['headers'] = []
-
 /** Builds the steps of one query. Each method returns the last step that it has added. */
 export class QuerySteps {
   readonly all: Step[] = []
   readonly compiled: CompiledQuery
+  readonly types: ExpressionTypes
   readonly #isPartitioned: boolean
   readonly #graceMs: number
 
   constructor(compiled: CompiledQuery, { defaultGraceMs, isPartitioned }: StepSettings) {
     this.compiled = compiled
+    this.types = new ExpressionTypes(compiled.query)
     this.#isPartitioned = isPartitioned
     this.#graceMs = compiled.query.graceMs ?? defaultGraceMs
   }
@@ -107,7 +107,8 @@ export class QuerySteps {
   groups(rows: Step, grouping: Grouping, aggregation: Aggregation): Step {
     const keyed = this.process(rows, 'group by', (row, about, emit) => {
       const input = grouping.inputOf(row as Row)
-      emit(pack(input), { ...about, key: keyOf(grouping.keysOf(input)), headers: noHeaders })
+      const headers = this.#isPartitioned ? this.types.headersFor(row as Row) : noHeaders
+      emit(pack(input), { ...about, key: keyOf(grouping.keysOf(input)), headers })
     })
     const { windows } = grouping
     const from = [this.repartitioned(keyed, 'groups')]

@@ -8,7 +8,7 @@ import { CalendarDate, ExactTime } from '../../../values/times.ts'
 import type { Value } from '../../../values/value.ts'
 import { declared, DeclaredNumber } from '../../../values/declared-number.ts'
 import { typeHeader } from '../../../values/headers.ts'
-import { readableTypes } from '../../../sql/fetched-record.ts'
+import { readableTypes } from '../../../values/types.ts'
 
 const mark = '\ud800'
 

@@ -2,13 +2,15 @@
 import { keyOf } from '../../../sql/comparison.ts'
 import type { Row, SqlRecord } from '../../../sql/rows.ts'
 import { expressionsIn, meaningOf } from '../../../sql/syntax.ts'
+import { movedHeader } from '../../../values/headers.ts'
 import { isContainer, jsonOrText, type Value } from '../../../values/value.ts'
 import { reporter, typeWatcher } from '../../../sql/warnings.ts'
 import type { Step } from '../../streams/core/graph.ts'
 import { stateCodec } from '../../streams/core/state-format.ts'
 import { internalTopic } from '../../streams/plan.ts'
 import type { CompiledJoin } from '../join-condition.ts'
-import { nameIn, noHeaders, type QuerySteps } from './query-steps.ts'
+import { noHeaders } from './expression-types.ts'
+import { nameIn, type QuerySteps } from './query-steps.ts'
 import { packRecord, unpackRecord, unpackRecords } from './stored-values.ts'
 
 const minHistoryMs = 3_600_000
@@ -30,6 +32,7 @@ export function joinTable(steps: QuerySteps, left: Step, right: Step, join: Comp
   const topic = internalTopic(program, name, 'table')
   const rows = steps.process(right, 'on', (value, about, emit) => {
     const row = value as SqlRecord
+    if (row.value === null && movedHeader in row.headers) return
     const fields = readsField && (typeof row.key === 'string' ? jsonOrText(row.key) : row.key)
     if (isContainer(fields) && Object.keys(fields).length > 1) partial(fields)
     const key = keyFor(join.rightValue(row))

@@ -14,6 +14,7 @@ export function aggregateStep(
       (value, about) => {
         const key = requiredKey(about)
         const before = state.get(name, 0, key)
+        aggregation.onInput?.(about)
         const now = aggregation.add(before === undefined ? aggregation.start() : parseState(before), value)
         if (now !== undefined) state.put(name, 0, key, serializeState(now))
         else if (before === undefined) return

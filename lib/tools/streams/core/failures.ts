@@ -2,10 +2,22 @@
 import { messageOf } from '../../../common/errors.ts'
 import type { About } from './graph.ts'
 import type { OutputRecord, StateValue } from './types.ts'
+import type { Problem } from './warnings.ts'
 
 /** The program cannot start, for example because a topic is missing, a name is used twice, or a join is invalid. */
 export class ProgramError extends Error {
   override readonly name = 'ProgramError'
+}
+
+/** A step throws this error to undo its record's effects. The record counts as failed, and the program continues. */
+export class SkipError extends Error {
+  override readonly name = 'SkipError'
+  readonly problem: Problem
+
+  constructor(problem: Problem) {
+    super(problem.summary)
+    this.problem = problem
+  }
 }
 
 /** The program stopped because it could not process a record. `cause` is the original error. */

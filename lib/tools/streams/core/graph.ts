@@ -33,6 +33,8 @@ export interface Aggregation {
   /** Returns the new aggregate. Returning undefined deletes the row, which is not possible in a window. */
   add(sum: unknown, value: unknown): unknown
   merge?(a: unknown, b: unknown): unknown
+  /** Called with the metadata of each input, before `add`. */
+  onInput?(about: About): void
 }
 
 /** Tumbling or hopping windows. A window starts every `everyMs`, aligned to the Unix epoch plus `offsetMs`. */

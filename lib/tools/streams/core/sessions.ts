@@ -50,6 +50,7 @@ export function sessionStep(
     const sums = touched.sort((a, b) => a.start - b.start).map(({ sum }) => sum)
     const merged = sums.length === 0 ? undefined : sums.reduce((a, b) => aggregation.merge?.(a, b))
     const before = sums.length === 0 ? undefined : serializeState(merged)
+    aggregation.onInput?.(about)
     const sum = aggregation.add(before === undefined ? aggregation.start() : merged, value)
     const bounds = {
       start: Math.min(window.start, ...touched.map(({ start }) => start)),

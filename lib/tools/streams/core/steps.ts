@@ -7,6 +7,7 @@ import type { OutputRecord, StateEntry, StateStore, StateValue } from './types.t
 import type { Lateness, Problem } from './warnings.ts'
 import { readerOf } from '../../../client/schemas/schema-reader.ts'
 import { afterEncoding } from '../../../values/headers.ts'
+import { withCurrentTypes } from './forwarded-types.ts'
 
 /** The header in which tasks propagate their time through repartition topics. See task-time.ts. */
 export const timeHeader = 'samsa-time'
@@ -160,7 +161,11 @@ export function sinkStep({ topic, value: codec }: StepOf<'to'>, { send }: Operat
           value: value === undefined ? null : encode(codec, value),
           timestamp: time,
           headers: afterEncoding(
-            window === undefined ? headers : [...headers, ['window', formatInterval(window)]],
+            withCurrentTypes(
+              window === undefined ? headers : [...headers, ['window', formatInterval(window)]],
+              value,
+              false,
+            ),
             encoded,
           ),
         }),
@@ -188,7 +193,7 @@ export function rekeyStep(step: StepOf<'keyBy'>, topic: string, delayMs: number,
         const key: unknown = step.key(value, about)
         if (key === undefined) throw new TypeError(`The key for "${step.name}" is undefined.`)
         const { time } = about
-        const headers = afterEncoding(about.headers, {
+        const headers = afterEncoding(withCurrentTypes(about.headers, value, key !== about.key), {
           key: key !== about.key,
           value: readerOf(step.value) !== undefined,
         })

@@ -2,7 +2,8 @@
 import { unreachable } from '../../../common/assert.ts'
 import { aggregateStep, statefulStep } from './aggregate.ts'
 import { ownDelay, resultHorizon } from './delays.ts'
-import { deadLetter, RecordError } from './failures.ts'
+import { deadLetter, RecordError, SkipError } from './failures.ts'
+import { noteTypedFields } from './forwarded-types.ts'
 import type { Step } from './graph.ts'
 import { type DecodedRecord, InputQueue } from './input-queue.ts'
 import { keyText } from '../../../common/key-text.ts'
@@ -265,6 +266,7 @@ export class SubtopologyTask implements Task, OperatorHost {
     else
       this.attempt(record.value, about, () => {
         if (step.kind === 'table') requiredKey(about)
+        if (about.headers.length > 0) noteTypedFields(about.headers, value)
         this.#receivers.get(step)?.(value, decodedContext(input, about), before)
       })
     return true
@@ -414,6 +416,7 @@ export class SubtopologyTask implements Task, OperatorHost {
   }
 
   #handleFailure(value: StateValue | null, about: Context, cause: unknown): void {
+    if (cause instanceof SkipError) return this.#countFailure(cause.problem, about)
     if (this.#errorTopic === undefined) throw new RecordError(about, cause)
     try {
       const time = this.#future.errorFor(about.time) === undefined ? about.time : Math.floor(this.#future.receivedAt)

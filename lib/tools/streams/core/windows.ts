@@ -55,9 +55,9 @@ function fixedWindows(
   const receive: Receive = (value, about) => {
     const key = requiredKey(about)
     time.reach(about)
+    aggregation.onInput?.(about)
     const now = time.seenBy(about)
-    const closedTo = Math.max(now - graceMs, time.closedTo)
-    const openWindows = grid.at(about.time).filter(({ end }) => end > closedTo)
+    const openWindows = grid.at(about.time).filter(({ end }) => end > Math.max(now - graceMs, time.closedTo))
     if (openWindows.length === 0) return late(value, about, tooLate, now - about.time)
     let emitted = 0
     for (const window of openWindows) {

@@ -3,11 +3,19 @@
  * that is too old is discarded first, because tombstones that it has missed may have been compacted away, and deleted
  * keys would reappear (KIP-1259).
  */
-import { type Millis, type Offset, type Timestamp, type TopicId, zeroUuid } from '../../../common/ids.ts'
+import {
+  type LeaderEpoch,
+  type Millis,
+  type Offset,
+  type Timestamp,
+  type TopicId,
+  zeroUuid,
+} from '../../../common/ids.ts'
 import { describeConfigs } from '../../../client/admin/configs.ts'
 import { partitionBounds } from '../../../client/admin/group-offsets.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import type { ConsumerOptions } from '../../../client/consumer/consumer-options.ts'
+import { currentEpochEnd } from '../../../client/consumer/epoch-ends.ts'
 import { Fetcher } from '../../../client/consumer/fetcher.ts'
 import type { ConsumedRecord, RecordChunk } from '../../../client/consumer/fetched-batches.ts'
 import { ResponseError } from '../../../client/errors.ts'
@@ -15,7 +23,13 @@ import { type NamedPartition, partitionKey } from '../../../client/topic-partiti
 import type { Operation } from '../../../../storage/leveldb/database.ts'
 import { keyText } from '../../../common/key-text.ts'
 import { rowAhead, storedRow } from '../core/rows-ahead.ts'
-import { entryKey, entryPrefix, type StateDatabase, type StorePartition } from './state-database.ts'
+import {
+  type ChangelogPosition,
+  entryKey,
+  entryPrefix,
+  type StateDatabase,
+  type StorePartition,
+} from './state-database.ts'
 
 /** An offset range of a changelog. The default is everything that the changelog currently contains. */
 export interface Extent {
@@ -30,6 +44,7 @@ interface Restore extends StorePartition {
   topicId: TopicId
   /** Offset of the next record. */
   offset: Offset
+  leaderEpoch?: LeaderEpoch | undefined
   /** The offset to stop at, or Infinity to follow the changelog. */
   end: Offset
   /** The time when the state was last up to date, or when its first record was read. */
@@ -135,18 +150,19 @@ export class ChangelogReader {
     const [start, last] = await this.#bounds(changelog)
     const first = Math.max(start, from ?? start)
     const tombstoneMs = await this.#tombstoneMs(changelog.topic)
+    const stored = this.#database.position(target)
+    const isOfHistory = stored?.topicId === topicId && (await this.#isOfCurrentHistory(changelog, stored))
     if (this.#restores.get(key) !== reading) return
     reading.topicId = topicId
     reading.end = to === undefined ? last : Math.max(to, first)
-    const stored = this.#database.position(target)
     const isUsable =
-      stored !== undefined &&
-      stored.topicId === topicId &&
+      isOfHistory &&
       stored.offset >= first &&
       stored.offset <= Math.min(reading.end, last) &&
       reading.at - stored.at < tombstoneMs
     if (!isUsable) await this.#database.clear(target)
     reading.offset = isUsable ? stored.offset : first
+    reading.leaderEpoch = isUsable ? stored.leaderEpoch : undefined
     if (reading.offset < reading.end) {
       if (isUsable) reading.at = stored.at
       if (this.#restores.get(key) === reading) this.#consumer.assign([{ ...changelog, offset: reading.offset }])
@@ -156,6 +172,16 @@ export class ChangelogReader {
     this.#write()
     await this.#written
     this.#end(reading)
+  }
+
+  /** A recovered cluster keeps its topic ids, and writes other records at the offsets that it has lost. */
+  async #isOfCurrentHistory(
+    changelog: NamedPartition,
+    { offset, leaderEpoch = -1 }: ChangelogPosition,
+  ): Promise<boolean> {
+    if (leaderEpoch < 0) return false
+    const end = await currentEpochEnd(this.#cluster, changelog, leaderEpoch, timeoutMs)
+    return end === undefined || (end.epoch === leaderEpoch && end.endOffset >= offset)
   }
 
   /** Restarts a restore after records of a table were deleted before they could be read. */
@@ -205,7 +231,7 @@ export class ChangelogReader {
     }
   }
 
-  async #add(reading: Restore, { records, nextOffset, highWatermark }: RecordChunk): Promise<void> {
+  async #add(reading: Restore, { records, nextOffset, highWatermark, leaderEpoch }: RecordChunk): Promise<void> {
     for (const record of records) {
       if (record.offset >= reading.end) break
       const operation = toOperation(reading, record)
@@ -216,6 +242,7 @@ export class ChangelogReader {
     this.#unwritten.add(reading)
     this.restored += records.length
     reading.offset = Math.min(nextOffset, reading.end)
+    if (leaderEpoch >= 0) reading.leaderEpoch = leaderEpoch
     const isDone = nextOffset >= reading.end
     const isComplete = isDone || nextOffset >= highWatermark
     if (isComplete) reading.at = this.#cluster.deps.clock.now()
@@ -230,11 +257,12 @@ export class ChangelogReader {
 
   #write(): void {
     const operations = this.#operations
-    const positions = Array.from(this.#unwritten, ({ store, partition, topicId, offset, at }) => ({
+    const positions = Array.from(this.#unwritten, ({ store, partition, topicId, offset, leaderEpoch, at }) => ({
       store,
       partition,
       topicId,
       offset,
+      leaderEpoch,
       at,
     }))
     this.#operations = []

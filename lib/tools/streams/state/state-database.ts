@@ -4,7 +4,7 @@
  */
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { Offset, Timestamp, TopicId } from '../../../common/ids.ts'
+import type { LeaderEpoch, Offset, Timestamp, TopicId } from '../../../common/ids.ts'
 import type { Clock, Random } from '../../../common/deps.ts'
 import {
   type Database,
@@ -28,6 +28,8 @@ export interface StorePartition {
 export interface ChangelogPosition {
   readonly topicId: TopicId
   readonly offset: Offset
+  /** The leader epoch in which the changelog had this offset. Versions before 0.9 stored none. */
+  readonly leaderEpoch?: LeaderEpoch | undefined
   /** The time when the state was last up to date with its changelog. */
   readonly at: Timestamp
 }
@@ -144,10 +146,10 @@ export class StateDatabase {
   async write(operations: readonly Operation[], positions: readonly StoredPosition[]): Promise<void> {
     const all = [...operations]
     for (const position of positions) {
-      const { topicId, offset, at } = position
-      const value = Buffer.from(JSON.stringify({ topicId, offset, at }))
+      const { topicId, offset, leaderEpoch, at } = position
+      const value = Buffer.from(JSON.stringify({ topicId, offset, leaderEpoch, at }))
       all.push({ type: 'put', key: Buffer.from(positionKey(position)), value })
-      this.#positions.set(positionKey(position), { topicId, offset, at })
+      this.#positions.set(positionKey(position), { topicId, offset, leaderEpoch, at })
     }
     await this.#enqueue(() => this.#write(all))
   }

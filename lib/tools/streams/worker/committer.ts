@@ -128,12 +128,19 @@ export class Committer {
     const { part, partition } = task
     return part.stores.flatMap((store) => {
       const stored = this.#deps.database.position({ store, partition })
+      const read = positions.find(({ topic }) => topic === store.changelog)
       const offset = store.isTable
-        ? positions.find(({ topic }) => topic === store.changelog)?.offset
+        ? read?.offset
         : changes.some((change) => change.store === store)
           ? this.#ends.get(partitionKey({ topic: store.changelog, partition }))
           : undefined
-      return stored === undefined || offset === undefined ? [] : { ...stored, store, partition, offset, at }
+      // A Produce response has no epoch. If the known one is outdated, the next start merely restores the state.
+      const leaderEpoch = store.isTable
+        ? read?.leaderEpoch
+        : this.#deps.cluster.knownTopic(store.changelog)?.partitions[partition]?.leaderEpoch
+      return stored === undefined || offset === undefined
+        ? []
+        : { ...stored, store, partition, offset, leaderEpoch, at }
     })
   }
 }

@@ -50,7 +50,7 @@ export async function startOn(disk = new MemoryDisk()) {
   const [client, admin, producer] = [openCluster(address), new Admin(address), new Producer(address)]
   const writers = ['a', 'b'].map((transactionalId) => new Producer({ ...address, transactionalId }))
   return {
-    ...{ disk, client, admin, producer, writers },
+    ...{ disk, client, admin, producer, writers, bootstrap: address.bootstrapServers },
     compact: () => agingClock.advance(hourMs),
     async stop() {
       await Promise.all([admin, producer, ...writers].map((closable) => closable.close()))

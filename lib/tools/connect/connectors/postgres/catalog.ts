@@ -43,6 +43,11 @@ export interface Table extends TableName {
   })[]
 }
 
+/** Whether updates of a table are streamed although two of its rows can have the same key within a transaction. */
+export function hasDeferrableKey({ keys, identity, hasUsableKey }: Table): boolean {
+  return keys.length > 0 && identity === 'full' && !hasUsableKey
+}
+
 /** A table's entry in a publication. */
 export interface Published extends TableName {
   readonly publication: string
@@ -119,6 +124,13 @@ export async function readServer(replication: PgClient): Promise<Server> {
 /** Returns the current end of the WAL, which is after every change that queries can see now. */
 export async function readLogEnd(client: PgClient): Promise<number> {
   const end = 'case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_insert_lsn() end'
+  const [row] = await readJson<{ readonly lsn: string | null }>(client, `select ${end} as lsn`)
+  return lsnOf(row?.lsn ?? '')
+}
+
+/** Returns the end of the WAL that is on disk, which a replication stream reaches without any further write. */
+export async function readFlushedEnd(client: PgClient): Promise<number> {
+  const end = 'case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_flush_lsn() end'
   const [row] = await readJson<{ readonly lsn: string | null }>(client, `select ${end} as lsn`)
   return lsnOf(row?.lsn ?? '')
 }

@@ -77,7 +77,12 @@ type RowData = Readonly<Record<string, Data>>
 
 /** Returns a table's topic. As in Debezium, characters that a topic name cannot contain become underscores. */
 export function topicOf(prefix: string, { schema, table }: TableName): string {
-  return `${prefix}.${schema}.${table}`.replace(/[^\w.-]/g, '_')
+  return topicOfName(prefix, `${schema}.${table}`)
+}
+
+/** Returns the topic of a captured name, which has the form SCHEMA.TABLE. */
+export function topicOfName(prefix: string, name: string): string {
+  return `${prefix}.${name}`.replace(/[^\w.-]/g, '_')
 }
 
 /** Builds the change events of one table. */

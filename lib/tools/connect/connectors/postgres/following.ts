@@ -1,6 +1,7 @@
 /** Streams changes from a replication slot, and interleaves them with catalog checks and snapshots. */
+import type { Timer } from '../../../../common/deps.ts'
 import { BackfillJob, chunkRows } from './backfill.ts'
-import { dotted, quoted, readLogEnd } from './catalog.ts'
+import { dotted, hasDeferrableKey, quoted, readLogEnd } from './catalog.ts'
 import type { ChangeEvent, Origin } from './events.ts'
 import { duplicateRows, missingRows, outdatedColumn, removedRows, repeatSnapshot } from './gaps.ts'
 import type { KnownTable } from './ledger.ts'
@@ -8,6 +9,7 @@ import { readMissing } from './missing-values.ts'
 import type { LogOffset } from './offsets.ts'
 import type { Relation, RowChange } from './pgoutput.ts'
 import type { Step } from './recorder.ts'
+import { advanceReplacements, watchPartitions } from './replacements.ts'
 import type { ReplicationStream, StreamMessage } from './replication.ts'
 import { type Route, routeOf } from './routing.ts'
 import type { Session } from './snapshot.ts'
@@ -21,6 +23,7 @@ interface StreamedTable {
 }
 
 const maxCheckPauseMs = 10_000
+const replacementMs = 1000
 
 /** Follows one replication stream. The caller must close it. */
 export class Follower {
@@ -40,6 +43,7 @@ export class Follower {
   #isCheckDue = true
   #hasIdled = false
   #job: BackfillJob | undefined
+  #nextStep: Timer | undefined
 
   constructor(session: Session, stream: ReplicationStream, start: LogOffset) {
     this.#session = session
@@ -86,6 +90,7 @@ export class Follower {
   }
 
   close(): void {
+    this.#nextStep?.cancel()
     this.#job?.close()
   }
 
@@ -110,6 +115,8 @@ export class Follower {
     this.#isCheckDue = false
     await surveyor.refresh(this.#offset)
     applyRequests()
+    await watchPartitions(this.#session)
+    yield* this.#replace()
     if (surveyor.survey.plan.statements.length > 0) {
       yield { ...this.#step(), mustCommit: true }
       await surveyor.publish()
@@ -121,6 +128,16 @@ export class Follower {
     )
     const job = (this.#job = tables.length === 0 ? undefined : new BackfillJob(this.#session, tables))
     void job?.prepared.then(() => this.#stream.notifyAt(job.start))
+  }
+
+  async *#replace(): AsyncGenerator<Step> {
+    const { replacements } = this.#session.ledger
+    for await (const next of advanceReplacements(this.#session, this.#lsn))
+      yield next === 'commit' ? { ...this.#step(), mustCommit: true } : { events: next, offset: this.#offset }
+    // A replacement takes a step at each check, so it should not wait for the regular one.
+    this.#nextStep?.cancel()
+    if (replacements.size > 0)
+      this.#nextStep = this.#session.context.clock.after(replacementMs, () => this.#stream.requestCheck())
   }
 
   async *#advance(job: BackfillJob): AsyncGenerator<Step> {
@@ -232,6 +249,10 @@ export class Follower {
         ledger.addGap(duplicateRows(known.name ?? '', `${dotted(known)} has no key, and was changed before a snapshot`))
     }
     if (route === undefined) return
+    // With a deferrable key, a row can take the key of another row that has yet to move.
+    if (known !== undefined && hasDeferrableKey(known) && change.before !== undefined && change.after !== undefined)
+      if (route.events.idOf(change.before) !== route.events.idOf(route.events.withOldValues(change).after ?? []))
+        ledger.addGap(missingRows(route.name, `an update has changed the deferrable key of ${dotted(known)}`))
     const isPending = known?.isPartitioned === true ? ledger.pending.size > 0 : known?.snapshot !== undefined
     return this.#addRow(route, change, isPending || this.#origin.lsn <= this.#covered)
   }

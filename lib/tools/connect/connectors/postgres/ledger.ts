@@ -45,11 +45,23 @@ export type LastSurvey = {
   readonly choice: string
 }
 
-/** A difference between a table and its copies. A new snapshot repairs missing data, but removes no surplus rows. */
+/** A difference between a table and its copies. A snapshot repairs missing data, but no surplus rows. */
 export interface Gap {
   readonly name: string
   readonly kind: 'missing' | 'surplus'
   readonly text: string
+}
+
+/** An unfinished replacement of the topic of a captured name. */
+export interface Replacement {
+  readonly name: string
+  readonly topic: string
+  /** The LSN that the stream must reach first, because older changes may be of rows that no longer exist. */
+  readonly lsn: number
+  /** The end offsets of the topic when the snapshot was scheduled. A key that is not written after them is stale. */
+  readonly ends?: readonly number[]
+  /** Whether a row was deleted under an old key. Other readers than Samsa's then need the snapshot once more. */
+  readonly hasMovedRows?: boolean
 }
 
 /** The number of gaps that the status lists. Older ones are only counted, but all are in the log. */
@@ -62,6 +74,8 @@ export class Ledger {
   readonly #tables = new Map<number, KnownTable>()
   readonly #pending = new Map<number, KnownTable>()
   readonly #marks = new Map<string, SourceMark>()
+  readonly #replacements = new Map<string, Replacement>()
+  #partitionCounts: Readonly<Record<string, number>> = {}
   #survey: LastSurvey | undefined
   #gaps: readonly Gap[] = []
   #omitted = 0
@@ -72,6 +86,9 @@ export class Ledger {
     for (const { partition, offset } of stored) {
       if (partition['server'] !== server) continue
       if ('oid' in partition) this.#index(JSON.parse(String(offset['table'])) as KnownTable)
+      else if ('replace' in partition)
+        this.#replacements.set(String(partition['replace']), JSON.parse(String(offset['replacement'])) as Replacement)
+      else if (partition['state'] === 'partitions') this.#partitionCounts = offset as Record<string, number>
       else if (partition['state'] === 'catalog') this.#survey = offset as LastSurvey
       else if (partition['state'] === 'warnings') {
         this.#gaps = JSON.parse(String(offset['gaps'])) as Gap[]
@@ -97,6 +114,32 @@ export class Ledger {
   set survey(survey: LastSurvey | undefined) {
     if (JSON.stringify(survey) !== JSON.stringify(this.#survey)) this.mark({ state: 'catalog' }, survey ?? null)
     this.#survey = survey
+  }
+
+  /** The unfinished replacements, keyed by captured name. */
+  get replacements(): ReadonlyMap<string, Replacement> {
+    return this.#replacements
+  }
+
+  /** Stores a replacement, or with undefined ends it. */
+  setReplacement(name: string, replacement: Replacement | undefined): void {
+    if (replacement === undefined) this.#replacements.delete(name)
+    else this.#replacements.set(name, replacement)
+    this.mark({ replace: name }, replacement === undefined ? null : { replacement: JSON.stringify(replacement) })
+  }
+
+  /** The partition counts that the topics had at the last check. */
+  get partitionCounts(): Readonly<Record<string, number>> {
+    return this.#partitionCounts
+  }
+
+  set partitionCounts(counts: Readonly<Record<string, number>>) {
+    if (JSON.stringify(counts) !== JSON.stringify(this.#partitionCounts)) this.mark({ state: 'partitions' }, counts)
+    this.#partitionCounts = counts
+  }
+
+  get gaps(): readonly Gap[] {
+    return this.#gaps
   }
 
   get warnings(): readonly string[] {
@@ -134,6 +177,7 @@ export class Ledger {
   /** Forgets all tables, before a new initial snapshot. */
   reset(): void {
     for (const id of this.#tables.keys()) this.forget(id)
+    for (const name of this.#replacements.keys()) this.setReplacement(name, undefined)
     this.survey = undefined
   }
 
@@ -147,6 +191,11 @@ export class Ledger {
   /** Removes the warnings that a new snapshot of a captured name repairs. */
   removeMissing(name: string): void {
     this.#setGaps(this.#gaps.filter((gap) => gap.name !== name || gap.kind !== 'missing'))
+  }
+
+  /** Removes all warnings about a captured name. */
+  removeGapsOf(name: string): void {
+    this.#setGaps(this.#gaps.filter((gap) => gap.name !== name))
   }
 
   removeGaps(): void {

@@ -1,5 +1,5 @@
 /** Converts rows to events according to the config, and warns about data that cannot be captured. */
-import type { SourceContext } from '../../types.ts'
+import type { Deletion, SourceContext } from '../../types.ts'
 import type { PgClient } from '../pg.ts'
 import type { Capture } from './capture.ts'
 import { dotted } from './catalog.ts'
@@ -14,7 +14,7 @@ export type Context = SourceContext<typeof postgresSettings>
 
 /** A group of events and the offset that follows them. */
 export interface Step {
-  readonly events: readonly ChangeEvent[]
+  readonly events: readonly (ChangeEvent | Deletion)[]
   readonly offset: Offset
   /** Whether the step must be committed before the next one is requested. */
   readonly mustCommit?: boolean

@@ -1,12 +1,15 @@
 /** Composes the status of a capture task: the slot, the progress of snapshots, and the warnings. */
 import { backoffMs } from '../../../../common/backoff.ts'
+import { shellWord } from '../../../../common/shell-word.ts'
 import { delay } from '../../../../io/delay.ts'
 import { firstOf } from '../../waiting.ts'
 import { Warnings } from '../../warnings.ts'
 import type { PgClient } from '../pg.ts'
 import { dotted, readState } from './catalog.ts'
-import type { Ledger } from './ledger.ts'
+import { topicOfName } from './events.ts'
+import type { Gap, Ledger } from './ledger.ts'
 import type { Context } from './recorder.ts'
+import { replacementProblem } from './replacements.ts'
 
 const responseMs = 10_000
 const maxCatalogWarnings = 100
@@ -25,6 +28,7 @@ export class CaptureStatus {
   #catalog: ReadonlySet<string> = new Set()
   #slot: readonly string[] = []
   #last = ''
+  #published: readonly Gap[] | undefined
   /** The process id of the connection that creates a slot, which may have to wait for other transactions. */
   backend = 0
 
@@ -67,12 +71,14 @@ export class CaptureStatus {
   /** Updates the task's status if it has changed. */
   report(): void {
     const { name, report } = this.#context
-    const { warnings } = this.#ledger
-    const advice = `"samsa connect snapshot ${name} TABLE" sends a table again, and "samsa connect dismiss ${name}" clears the warnings about copies`
+    const { warnings, gaps, replacements } = this.#ledger
+    const advice = `${this.#remedyFor(gaps)}, and "samsa connect dismiss ${name}" clears the warnings about copies`
+    if (gaps !== this.#published) this.#publish(gaps)
     const omitted = this.#catalog.size - maxCatalogWarnings
     const text = [
       ...this.#slot,
       ...this.#progress(),
+      ...Array.from(replacements.keys(), (table) => `replacing ${table}`),
       ...[...this.#catalog].slice(0, maxCatalogWarnings),
       ...(omitted > 0 ? [`${omitted} more warnings are in the log`] : []),
       ...this.#warnings.messages,
@@ -97,6 +103,30 @@ export class CaptureStatus {
       this.report()
       await delay(clock, checkDelayMs(this.#context, checks), signal)
     }
+  }
+
+  /** Names the command that repairs the copies. A table that cannot be replaced needs an empty copy first. */
+  #remedyFor(gaps: readonly Gap[]): string {
+    const { name, config, topics } = this.#context
+    const captured = new Set([...this.#ledger.tables.values()].map((table) => table.name))
+    const tables = [...new Set(gaps.flatMap((gap) => (captured.has(gap.name) ? gap.name : [])))]
+    const replaceable = tables.filter((table) => replacementProblem(config, this.#ledger, topics, table) === undefined)
+    const command = `samsa connect snapshot ${name}`
+    if (replaceable.length === tables.length)
+      return `"${command} ${tables.map(shellWord).join(' ') || 'TABLE'} --replace" makes the copies equal again`
+    return `"${command} TABLE" sends a table again, and with --replace also removes surplus rows if the table has a key and its own topic`
+  }
+
+  /** Lets the queries that read a topic show its warnings. */
+  #publish(gaps: readonly Gap[]): void {
+    const { config, topics } = this.#context
+    this.#published = gaps
+    topics.publishWarnings(
+      gaps.flatMap((gap) => {
+        const topic = gap.name === '' ? undefined : topics.topicOf(topicOfName(config['topic.prefix'], gap.name))
+        return gap.name !== '' && topic === undefined ? [] : { topic, text: `${gap.text}; ${this.#remedyFor([gap])}` }
+      }),
+    )
   }
 
   #progress(): readonly string[] {

@@ -4,7 +4,7 @@ import type { Relation } from './pgoutput.ts'
 import type { PgClient } from '../pg.ts'
 import { classifyError, isDisconnected } from '../sql/error-kinds.ts'
 import type { Capture } from './capture.ts'
-import { beginSnapshot, dotted, quoted, readChecksum, readLogEnd, readTables } from './catalog.ts'
+import { beginSnapshot, dotted, hasDeferrableKey, quoted, readChecksum, readLogEnd, readTables } from './catalog.ts'
 import { topicOf } from './events.ts'
 import type { Ledger } from './ledger.ts'
 import type { Offset } from './offsets.ts'
@@ -39,6 +39,10 @@ export async function readSurvey(client: PgClient, { context, capture, status }:
     if (plan.statements.length === 0 && plan.coverageOf(table) === 'none')
       warnings.push(`changes of ${quoted(table)} are not in the publication ${config['publication.name']}`)
     const name = capture.nameOf(table) ?? table
+    if (hasDeferrableKey(table) && capture.keysOf(name) === undefined)
+      warnings.push(
+        `the key of ${quoted(table)} is deferrable, so copies lose rows that take each other's keys: set message.key.columns to columns that never change`,
+      )
     const topic = topicOf(config['topic.prefix'], name)
     const other = topics.get(topic) ?? dotted(name)
     if (other !== dotted(name)) warnings.push(`${other} and ${dotted(name)} share the topic ${topic}`)

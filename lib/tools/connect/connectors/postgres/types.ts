@@ -16,7 +16,7 @@ export interface PgType {
 /** A type as stored in the catalog. `base` is the base type of a domain, and 0 for other types. */
 type CatalogType = PgType & TypeRef & { readonly base: number }
 
-const unknown: PgType = { name: 'text', element: 0, labels: null }
+const unknown: PgType = { name: 'unknown', element: 0, labels: null }
 
 /** Types keyed by OID. Only built-in types have the same OID in every database. */
 export class TypeCatalog {

@@ -4,6 +4,7 @@
  */
 import { dateOf, decimalName, logicalTypes } from '../../schema-json.ts'
 import { dayMs } from '../../../../values/times.ts'
+import { isTextType, type TextType } from '../../../../values/types.ts'
 import type { Data, Schema } from '../../types.ts'
 import type { TypeRef } from './pgoutput.ts'
 import { daysOf, microsOf, microsOfDay, msOf } from './times.ts'
@@ -38,6 +39,12 @@ const float = (text: string): number | string => (Number.isFinite(Number(text)) 
 
 const debezium = (type: Schema['type'], name: string): Schema => ({ type, name: `io.debezium.${name}`, version: 1 })
 const textOf = (name: string): ValueType => ({ schema: debezium('string', name), read: String })
+const plainText: ValueType = { schema: { type: 'string' }, read: String }
+
+/** Maps a type whose values do not compare as their text does. The type header lets a query warn about that. */
+function declaredText(declared: TextType, { schema, read }: ValueType = plainText): ValueType {
+  return { schema: { ...schema, declared }, read }
+}
 
 /** The mappings that do not depend on settings, keyed by type name. */
 const simpleTypes: Readonly<Record<string, ValueType>> = {
@@ -48,13 +55,17 @@ const simpleTypes: Readonly<Record<string, ValueType>> = {
   oid: { schema: { type: 'int64' }, read: Number },
   float4: { schema: { type: 'float' }, read: float },
   float8: { schema: { type: 'double' }, read: float },
-  timetz: { schema: debezium('string', 'time.ZonedTime'), read: zonedTime },
+  text: plainText,
+  varchar: plainText,
+  name: plainText,
+  char: plainText,
+  timetz: declaredText('opaque', { schema: debezium('string', 'time.ZonedTime'), read: zonedTime }),
   json: textOf('data.Json'),
   jsonb: textOf('data.Json'),
   uuid: textOf('data.Uuid'),
   xml: textOf('data.Xml'),
-  ltree: textOf('data.Ltree'),
-  tsvector: textOf('data.Tsvector'),
+  ltree: declaredText('opaque', textOf('data.Ltree')),
+  tsvector: declaredText('opaque', textOf('data.Tsvector')),
 }
 
 const date: ValueType = { schema: debezium('int32', 'time.Date'), read: daysOf }
@@ -79,7 +90,10 @@ export function valueType(column: TypeRef, options: ValueOptions): ValueType {
   const { name, modifier, labels } = type
   if (type.element !== 0) return arrayType(type, options)
   if (labels !== null)
-    return { schema: { ...debezium('string', 'data.Enum'), parameters: { allowed: labels.join() } }, read: String }
+    return {
+      schema: { ...debezium('string', 'data.Enum'), parameters: { allowed: labels.join() }, declared: 'enum' },
+      read: String,
+    }
   if (options.times === 'connect' && connectTimes[name] !== undefined) return connectTimes[name]
   /** A precision of up to three digits fits into milliseconds. */
   const isShort = modifier >= 0 && modifier <= 3
@@ -107,14 +121,19 @@ export function valueType(column: TypeRef, options: ValueOptions): ValueType {
     case 'interval':
       return options.intervals === 'numeric'
         ? { schema: debezium('int64', 'time.MicroDuration'), read: intervalMicros }
-        : { schema: { type: 'string' }, read: String }
+        : declaredText('interval')
+    case 'bpchar':
+      return declaredText('char')
     default:
-      return simpleTypes[name] ?? { schema: { type: 'string' }, read: String }
+      return simpleTypes[name] ?? declaredText('opaque')
   }
 }
 
 function arrayType({ element, modifier }: PgType & TypeRef, options: ValueOptions): ValueType {
-  const { schema, read } = valueType({ typeId: element, modifier }, options)
+  const { schema: own, read } = valueType({ typeId: element, modifier }, options)
+  // A type for the elements would change the column that the sink creates for an array of text.
+  const { declared: _, ...undeclared } = own
+  const schema = isTextType(own.declared) ? undeclared : own
   const readAll = (value: unknown): Data =>
     Array.isArray(value) ? value.map(readAll) : value === null ? null : read(value as string)
   return {

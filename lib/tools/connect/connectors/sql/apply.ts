@@ -6,7 +6,7 @@ import { addTo } from '../../../../common/lists.ts'
 import type { SinkRecord } from '../../types.ts'
 import { statementsOf, type Step } from './batching.ts'
 import type { Database, Statement } from './database.ts'
-import { type ErrorKind, classifyError, lacksCharacters, lacksUpsertKey } from './error-kinds.ts'
+import { type ErrorKind, classifyError, foreignKeyError, lacksCharacters, lacksUpsertKey } from './error-kinds.ts'
 import type { InsertMode, Table } from './table.ts'
 
 interface Failure {
@@ -39,11 +39,6 @@ class StepWriter {
   /** The errors of deferred rows, keyed by row id. */
   readonly #errors = new Map<Step['id'], Error>()
   readonly #rejected = new Set<SinkRecord>()
-  /**
-   * Failures with an unclassified error. They are attributed to their records only if other records could be written.
-   */
-  readonly #unknown: Failure[] = []
-  #hasWritten = false
 
   constructor(database: Database, mode: InsertMode, reject: Reject) {
     this.#database = database
@@ -63,7 +58,6 @@ class StepWriter {
     if (first === undefined) return
     try {
       await this.#database.runAll(statements(steps, this.#mode))
-      this.#hasWritten = true
     } catch (error) {
       const fault = classifyError(error)
       if (fault === 'pause' || fault === 'table') throw error
@@ -71,10 +65,12 @@ class StepWriter {
       await this.#database.run(release)
       // A key that the column's character set cannot represent is not in the table, so there is nothing to delete.
       if (second === undefined && first.row === undefined && lacksCharacters(error)) return
-      // A missing unique index affects every record, so fail the task instead of skipping this record.
-      if (second === undefined && lacksUpsertKey(error)) throw explainError(error as Error, first.table)
-      if (second === undefined)
-        return this.#failed({ step: first, error: explainError(error as Error, first.table) }, fault)
+      if (second === undefined) {
+        const explained = explainError(error as Error, first.table)
+        // Only a known data error shows that a record is bad. With any other, skipping it could lose a valid record.
+        if (fault === undefined) throw lacksUpsertKey(error) ? explained : unknownError(explained, first)
+        return this.#failed({ step: first, error: explained }, fault)
+      }
       await this.apply(steps.slice(0, steps.length / 2))
       await this.apply(steps.slice(steps.length / 2))
     }
@@ -86,9 +82,6 @@ class StepWriter {
       await this.apply(this.#takeWaiting().map(({ step }) => step))
     }
     if (this.#mode === 'upsert') await this.#exchange()
-    const [unknown] = this.#unknown
-    if (unknown !== undefined && !this.#hasWritten) throw unknown.error
-    for (const { step, error } of this.#unknown) await this.#reject(step.record, error)
     return this.#blame()
   }
 
@@ -119,8 +112,7 @@ class StepWriter {
       this.#errors.set(step.id, error)
     } else {
       this.#rejected.add(step.record)
-      if (fault === undefined) this.#unknown.push(failure)
-      else await this.#reject(step.record, error)
+      await this.#reject(step.record, error)
     }
   }
 
@@ -158,6 +150,13 @@ class StepWriter {
   }
 }
 
+function unknownError(cause: Error, { record: { topic, partition, offset }, table }: Step): Error {
+  return new Error(
+    `Cannot write ${topic}/${partition}/${offset} to ${table.name}: ${cause.message}\nThe database does not report invalid data, so the record is not skipped.`,
+    { cause },
+  )
+}
+
 /** Rewrites obscure errors so that they state the cause or the fix. */
 function explainError(error: Error, { name }: Table): Error {
   if (lacksUpsertKey(error))
@@ -189,8 +188,7 @@ export async function withImmediateConstraints(database: Database): Promise<Data
   const existing = await countViolations()
   const runAll: Database['runAll'] = async (all) => {
     for (const statement of all) {
-      if (statement.sql === release && (await countViolations()) > existing)
-        throw new Error('FOREIGN KEY constraint failed')
+      if (statement.sql === release && (await countViolations()) > existing) throw foreignKeyError()
       await database.runAll([statement])
     }
   }

@@ -10,6 +10,8 @@ export type Cells = ReadonlyMap<string, Part>
 /** The row change that a record represents. */
 export interface Change {
   readonly key: Cells
+  /** The record's own key as the only key column, if `key` comes from the key header instead. */
+  readonly canonicalKey?: Cells | undefined
   /** The new row including its key columns, or undefined to delete the row. */
   readonly row: Cells | undefined
 }
@@ -24,15 +26,21 @@ export function toChange(
 ): Change | undefined {
   const { data } = record.value
   if (isFields(data) && data['op'] === 't' && 'source' in data && data['after'] === null)
-    return void warn(`the source of ${record.topic} was truncated, but the sink keeps its rows`)
+    return void warn(
+      `the source of ${record.topic} was truncated, but the sink keeps its rows until "samsa connect snapshot --replace"`,
+    )
   const state = newState(record.value)
   if (state.data === null && !config['delete.enabled'])
     return void warn(`deletes in ${record.topic} are ignored, because delete.enabled is false`)
   const key = keyOf(record, state, config['pk.mode'], config['pk.fields'])
-  if (state.data === null) return { key, row: undefined }
+  const { data: own } = record.key
+  const isNamed = config['pk.mode'] === 'record_key' && isUsable(record.namedKey, config['pk.fields'])
+  const canonicalKey =
+    isNamed && key.size === 1 && own !== null && !isFields(own) ? scalarKey(record.key, [...key.keys()]) : undefined
+  if (state.data === null) return { key, canonicalKey, row: undefined }
   const chosen = config['fields.whitelist']
   const others = (chosen.length === 0 ? Object.keys(fieldsOf(state)) : chosen).filter((name) => !key.has(name))
-  return { key, row: cellsOf(state, others, key) }
+  return { key, canonicalKey, row: cellsOf(state, others, key) }
 }
 
 /** Returns the record's value, or the `after` field if the value is a Debezium change event. */
@@ -53,20 +61,22 @@ function keyOf(record: SinkRecord, state: Part, mode: string, names: readonly st
     }
     case 'record_key': {
       if (isUsable(record.namedKey, names)) return cellsOf(record.namedKey, fields)
-      const { data, schema } = record.key
-      if (isFields(data)) return cellsOf(record.key, fields)
-      if (data === null) throw new TypeError('The record has no key.')
-      const [name] = names
-      if (name === undefined || names.length > 1)
-        throw new TypeError('The key is not an object: set pk.fields to the name of its column.')
-      // Mark a string key as a string, so that it is not mistaken for base64.
-      return new Map([[name, { data, schema: schema ?? (typeof data === 'string' ? { type: 'string' } : undefined) }]])
+      return isFields(record.key.data) ? cellsOf(record.key, fields) : scalarKey(record.key, names)
     }
     case 'record_value':
       return cellsOf(state, fields)
     default:
       return new Map()
   }
+}
+
+function scalarKey({ data, schema }: Part, names: readonly string[]): Cells {
+  if (data === null) throw new TypeError('The record has no key.')
+  const [name] = names
+  if (name === undefined || names.length > 1)
+    throw new TypeError('The key is not an object: set pk.fields to the name of its column.')
+  // Mark a string key as a string, so that it is not mistaken for base64.
+  return new Map([[name, { data, schema: schema ?? (typeof data === 'string' ? { type: 'string' } : undefined) }]])
 }
 
 /**

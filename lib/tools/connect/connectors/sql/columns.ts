@@ -1,5 +1,6 @@
 /** Chooses column types for record data, and maps them to each database's SQL types. */
 import { JsonNumber } from '../../../../values/json.ts'
+import { textTypes } from '../../../../values/types.ts'
 import type { Data, Schema } from '../../types.ts'
 import type { DatabaseKind } from './address.ts'
 import { timeKind } from './times.ts'
@@ -63,6 +64,8 @@ const typesByHeader = new Map<string, ScalarType>([
   ...(['decimal', 'double', 'bytes', 'json', 'uuid', 'date', 'time', 'timestamp', 'timestamptz'] as const).map(
     (type) => [type, type] as const,
   ),
+  ...textTypes.map((type) => [type, 'text'] as const),
+  ['bigint', 'bigint'],
   ['float', 'real'],
   ['number', 'fraction'],
 ])

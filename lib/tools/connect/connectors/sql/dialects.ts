@@ -44,7 +44,7 @@ export interface Dialect {
   /** Returns the clause that turns an INSERT into an upsert. The column names are already quoted. */
   replace(keys: readonly string[], others: readonly string[], isSafe: boolean): string
   /** Returns the type for string keys in new tables if the default type does not compare byte by byte. */
-  keyText(database: Database): string | undefined
+  keyText(database: Database, length: number): string | undefined
   /** Returns a condition that compares two strings byte by byte. */
   same(a: string, b: string): string
 }
@@ -133,7 +133,8 @@ export const dialects: Readonly<Record<DatabaseKind, Dialect>> = {
       const changes = (others.length === 0 ? keys : others).map((name) => `${name} = values(${name})`)
       return ` on duplicate key update ${[...guard, ...changes].join()}`
     },
-    keyText: ({ binaryCollation = 'utf8mb4_bin' }) => `varchar(255) character set utf8mb4 collate ${binaryCollation}`,
+    keyText: ({ binaryCollation = 'utf8mb4_bin' }, length) =>
+      `varchar(${length}) character set utf8mb4 collate ${binaryCollation}`,
     same: sameBytes,
   },
   sqlite: {

@@ -1,7 +1,7 @@
 /** Classifies database errors, based on the error codes in each database's manual. */
 
 /**
- * The cause of an error, or undefined if it is unknown:
+ * The cause of an error. It is undefined for an unknown or permanent error, which must fail the task:
  * - `record`: the record's data is invalid for the table.
  * - `unique`: another row has the same unique value.
  * - `reference`: a foreign key constraint is violated.
@@ -14,11 +14,13 @@ export type ErrorKind = 'record' | 'unique' | 'reference' | 'table' | 'pause' | 
 const postgres: readonly (readonly [RegExp, ErrorKind])[] = [
   [/^(23505|23P01)/, 'unique'],
   [/^23503/, 'reference'],
+  // An exhausted sequence is not the fault of a record.
+  [/^2200H/, undefined],
   // This includes errors raised by triggers, and keys that are too long for an index.
   [/^(22|23|44|P0001|54000|42804|42846)/, 'record'],
   [/^(42P01|42703|0A000|3F000)/, 'table'],
   // Connection errors, permissions, read-only servers, rolled-back transactions, full disks, shutdown and I/O errors.
-  [/^(08|28|42501|25006|40|53|55|57|58)/, 'pause'],
+  [/^(08|42501|25006|40|53|55|57|58)/, 'pause'],
 ]
 
 /** MySQL and MariaDB error numbers. SQLSTATE is not used, because many errors have the generic state HY000. */
@@ -26,43 +28,84 @@ const mysql: ReadonlyMap<number, ErrorKind> = new Map([
   // 1242 comes from the guard subquery of `replace` in dialects.ts.
   ...[1062, 1169, 1242, 1586].map((code) => [code, 'unique'] as const),
   ...[1216, 1217, 1451, 1452].map((code) => [code, 'reference'] as const),
-  // 1265 unknown enum value, 1267 unsupported characters, 1364 no default, 1366 invalid string or number, 3819 and 4025
-  // check constraint, 1644 trigger.
-  ...[
-    1048, 1153, 1264, 1265, 1267, 1292, 1364, 1366, 1367, 1390, 1406, 1411, 1416, 1644, 1690, 3140, 3819, 3988, 4025,
-  ].map((code) => [code, 'record'] as const),
+  // Null values, and missing defaults or partitions.
+  ...[1048, 1263, 1364, 1526].map((code) => [code, 'record'] as const),
+  // Values that are too large, or out of range.
+  ...[1118, 1153, 1264, 1390, 1406, 1441, 1690, 3157].map((code) => [code, 'record'] as const),
+  // Invalid numbers, times, enum labels, geometries and JSON.
+  ...[1265, 1292, 1365, 1366, 1367, 1411, 1416, 3140, 3141].map((code) => [code, 'record'] as const),
+  // Unsupported characters.
+  ...[1267, 1270, 1271, 1300, 3854, 3988].map((code) => [code, 'record'] as const),
+  // Triggers and check constraints.
+  ...[1644, 3819, 4025].map((code) => [code, 'record'] as const),
   ...[1054, 1136, 1146, 1412, 1615].map((code) => [code, 'table'] as const),
-  // 1021 and 1114 disk full, 1044 to 1227 permissions, 1205 and 1213 locks, 1290 and 1792 read-only server,
-  // 1226 and 1461 too many connections or prepared statements.
-  ...[
-    1021, 1026, 1030, 1040, 1041, 1044, 1045, 1053, 1114, 1142, 1143, 1203, 1205, 1213, 1226, 1227, 1290, 1461, 1792,
-    1836,
-  ].map((code) => [code, 'pause'] as const),
+  // Full disks, I/O errors, and exhausted memory, connections or prepared statements.
+  ...[1021, 1026, 1030, 1037, 1040, 1041, 1114, 1135, 1203, 1226, 1461, 1637].map((code) => [code, 'pause'] as const),
+  // Permissions, and servers that are read-only, shutting down or not part of their cluster.
+  ...[1044, 1047, 1053, 1142, 1143, 1227, 1290, 1792, 1836].map((code) => [code, 'pause'] as const),
+  // Locks, conflicts, timeouts and killed statements.
+  ...[1020, 1180, 1205, 1206, 1213, 1317, 1927, 1969, 3024, 3101, 3572].map((code) => [code, 'pause'] as const),
 ])
 
-const sqlite: readonly (readonly [RegExp, ErrorKind])[] = [
-  [/UNIQUE constraint failed/, 'unique'],
-  [/FOREIGN KEY constraint failed/, 'reference'],
-  [/constraint failed|datatype mismatch|too big/, 'record'],
-  [/no such (table|column)|has no column/, 'table'],
-  [/locked|disk is full|readonly|disk I\/O/, 'pause'],
-]
+/** SQLite's extended result codes, and its primary codes, which are their lowest byte. */
+const sqlite: ReadonlyMap<number, ErrorKind> = new Map([
+  // CONSTRAINT_PRIMARYKEY, CONSTRAINT_UNIQUE and CONSTRAINT_ROWID.
+  ...[1555, 2067, 2579].map((code) => [code, 'unique'] as const),
+  [787, 'reference'],
+  // TOOBIG, MISMATCH, and every other CONSTRAINT, which includes triggers and the types of a STRICT table.
+  ...[18, 19, 20].map((code) => [code, 'record'] as const),
+  [17, 'table'],
+  // BUSY, LOCKED, NOMEM, READONLY, IOERR, FULL and PROTOCOL.
+  ...[5, 6, 7, 8, 10, 13, 15].map((code) => [code, 'pause'] as const),
+])
 
-/** Classifies a database error. */
+/** SQLite has this one code for all invalid statements. Their messages never quote a record's values. */
+const sqliteError = 1
+
+/** The fields that the drivers add to their errors. `node:sqlite` has `errcode`, and `libsql` has `rawCode`. */
+type DriverError = Readonly<
+  Record<'code' | 'errno' | 'errcode' | 'rawCode' | 'routine' | 'severity' | 'sqlState' | 'fatal', unknown>
+> &
+  Error
+
+function sqliteCodeOf(error: unknown): number | undefined {
+  const { errcode, rawCode = errcode } = error as DriverError
+  return typeof rawCode === 'number' ? rawCode : undefined
+}
+
+/** Creates the error with which SQLite reports a violated foreign key. */
+export function foreignKeyError(): Error {
+  return Object.assign(new Error('FOREIGN KEY constraint failed'), { errcode: 787 })
+}
+
+/** Classifies a database error by its code, because its message can quote a record's values. */
 export function classifyError(error: unknown): ErrorKind {
-  const { code, errno, message, fatal } = error as Readonly<Record<'code' | 'errno' | 'message' | 'fatal', unknown>>
-  const find = (list: typeof sqlite, text: string): ErrorKind => list.find(([pattern]) => pattern.test(text))?.[1]
+  const { code, errno, message, routine, fatal } = error as DriverError
   if (isDisconnected(error)) return 'pause'
   // For a deferrable key, PostgreSQL uses the same code as for some temporary conditions.
-  if (lacksUpsertKey(error)) return undefined
+  if (lacksUpsertKey(error) || isRefused(error)) return undefined
+  const result = sqliteCodeOf(error)
+  if (result === sqliteError) return /^no such (table|column)|has no column named/.test(message) ? 'table' : undefined
+  if (result !== undefined) return sqlite.get(result) ?? sqlite.get(result & 0xff)
   if (typeof errno === 'number' && errno >= 1000) return mysql.get(errno) ?? (fatal === true ? 'pause' : undefined)
-  if (typeof code === 'string' && /^[\dA-Z]{5}$/.test(code)) return find(postgres, code)
-  return find(sqlite, String(message))
+  // Close to a wraparound, PostgreSQL rejects all writes with the code of a value that is too large.
+  if (routine === 'GetNewTransactionId' || routine === 'GetNewMultiXactId') return 'pause'
+  return typeof code === 'string' ? postgres.find(([pattern]) => pattern.test(code))?.[1] : undefined
+}
+
+/** Returns whether a server refuses the connection until its config or the connector's config changes. */
+function isRefused(error: unknown): boolean {
+  const { code, errno, message } = error as DriverError
+  // PgBouncer reports all its errors as protocol violations, and most of them are temporary.
+  if (code === '08P01')
+    return /^unsupported .*startup parameter|authentication failed|^no such (user|database)/.test(message)
+  // Wrong passwords, unknown databases, hosts without access, unsupported authentications, and locked accounts.
+  return /^(28\w{3}|3D000)$/.test(String(code)) || [1045, 1049, 1130, 1251, 1862, 3118, 4151].includes(Number(errno))
 }
 
 /** Returns whether an error is temporary. A missing permission is not, because it may be intended. */
 export function isTemporary(error: unknown): boolean {
-  const { code, errno } = error as { readonly code?: unknown; readonly errno?: unknown }
+  const { code, errno } = error as DriverError
   const isDenied = code === '42501' || [1044, 1142, 1143, 1227].includes(Number(errno))
   return !isDenied && classifyError(error) === 'pause'
 }
@@ -81,21 +124,27 @@ const disconnectionMessages = [
 
 /** Returns whether an error means that the connection is lost, or was interrupted before it was established. */
 export function isDisconnected(error: unknown): boolean {
-  const { code, message, severity, sqlState } = error as Readonly<Record<string, unknown>>
-  if (disconnectionCodes.test(String(code))) return true
-  // A server's message can quote a record's values, so only its code counts.
-  const isFromServer = severity !== undefined || sqlState !== undefined
+  const { code, message, severity, sqlState, cause } = error as DriverError
+  if (disconnectionCodes.test(String(code))) return !isRefused(error)
+  // The message of a server or a converter can quote a record's values, and so can an error that explains it.
+  if (cause instanceof Error) return isDisconnected(cause)
+  if (error instanceof TypeError || error instanceof RangeError) return false
+  const isFromServer = (severity ?? sqlState ?? sqliteCodeOf(error)) !== undefined
   return !isFromServer && disconnectionMessages.some((pattern) => pattern.test(String(message)))
 }
 
 /** Returns whether MySQL or MariaDB rejected a string because the column's character set cannot represent it. */
 export function lacksCharacters(error: unknown): boolean {
-  return /^(Incorrect string value|Illegal mix of collations|Conversion from collation)/.test((error as Error).message)
+  const { errno, message } = error as DriverError
+  // Error 1366 also reports invalid numbers.
+  return errno === 1366
+    ? message.startsWith('Incorrect string value')
+    : [1267, 1270, 1271, 3988].includes(Number(errno))
 }
 
 /** Returns whether PostgreSQL or SQLite rejected an upsert because the table has no suitable unique index. */
 export function lacksUpsertKey(error: unknown): boolean {
-  return /matching the ON CONFLICT|ON CONFLICT (clause does not match|does not support deferrable)/.test(
-    (error as Error).message,
-  )
+  const { code, routine, message } = error as DriverError
+  if (sqliteCodeOf(error) === sqliteError) return message.startsWith('ON CONFLICT clause does not match')
+  return code === '42P10' || (code === '55000' && routine === 'ExecCheckIndexConstraints')
 }

@@ -3,7 +3,7 @@
  */
 import { significand } from '../../../../values/decimal.ts'
 import { ConfigError, type Part, type Schema } from '../../types.ts'
-import { isUnavailable } from '../postgres/placeholder.ts'
+import { isUnavailable } from '../../../../values/unavailable.ts'
 import type { Cells } from './changes.ts'
 import { columnType, type ColumnType, sqlType } from './columns.ts'
 import { type Database, lockTimeoutSeconds, type SqlValue, type Statement } from './database.ts'
@@ -195,6 +195,21 @@ export class Table {
     return row
   }
 
+  /** Whether the key is one text column, in which two spellings of a value are different rows. */
+  get hasTextKey(): boolean {
+    const [key = '', second] = this.#keys
+    return second === undefined && /char|text/.test(this.#columns?.get(this.#fold(key))?.type ?? '')
+  }
+
+  /** Reads up to `limit` keys of a table with a text key. Without `among`, any keys are returned. */
+  async readKeys(limit: number, among?: readonly string[]): Promise<readonly string[]> {
+    const key = this.#list(this.#keys)
+    const filter =
+      among === undefined ? '' : ` where ${key} in (${among.map((_, at) => this.#dialect.parameter(at)).join()})`
+    const { rows } = await this.#database.run(`select ${key} as k from ${this.name}${filter} limit ${limit}`, among)
+    return rows.map((row) => String(row['k']))
+  }
+
   /** Yields the statements that write rows which all have the same columns. */
   *writes(rows: readonly Row[], mode: InsertMode): Generator<Statement> {
     const all = [...(rows[0] ?? [])]
@@ -312,7 +327,10 @@ export class Table {
   #typeOf(name: string, type: ColumnType): string {
     const { kind } = this.#database
     if (!this.#keys.includes(name)) return sqlType(type, kind)
-    const keyText = type === 'text' ? this.#dialect.keyText(this.#database) : undefined
+    const texts = this.#keys.filter((key) => this.#needed.get(key) === 'text').length
+    // An index of MySQL or MariaDB holds 3,072 bytes. A character takes four, and any other key column at most 255.
+    const length = Math.min(255, Math.floor((3072 - 255 * (this.#keys.length - texts)) / (4 * texts)))
+    const keyText = type === 'text' ? this.#dialect.keyText(this.#database, length) : undefined
     const keyBytes = type === 'bytes' && kind === 'mysql' ? 'varbinary(255)' : undefined
     return `${keyText ?? keyBytes ?? sqlType(type, kind)} not null`
   }
