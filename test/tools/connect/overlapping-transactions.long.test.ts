@@ -52,7 +52,10 @@ async function writerOf({ name, run }, index: number) {
 /** Starts a snapshot, and holds the task after its first rows. Returns the function that lets the task continue. */
 async function beginSnapshot({ task, start }) {
   await task().stop()
-  const request = encodeRequest('shop', [...task().ledger.values()], { kind: 'snapshot', tables: ['public.big'] })
+  const request = encodeRequest({ 'topic.prefix': 'shop' }, [...task().ledger.values()], {
+    kind: 'snapshot',
+    tables: ['public.big'],
+  })
   task().ledger.set(JSON.stringify(request.partition), request)
   let release
   const hold = () => new Promise((resolve) => (release = resolve))

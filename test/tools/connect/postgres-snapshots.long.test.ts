@@ -19,7 +19,10 @@ t.test('changes stream during a repeated snapshot, which resumes and never overw
   await start()
   await settle()
   await task().stop()
-  const request = encodeRequest('shop', [...task().ledger.values()], { kind: 'snapshot', tables: ['public.big'] })
+  const request = encodeRequest({ 'topic.prefix': 'shop' }, [...task().ledger.values()], {
+    kind: 'snapshot',
+    tables: ['public.big'],
+  })
   task().ledger.set(JSON.stringify(request.partition), request)
   await start({}, 1)
   await run('update big set n = 1 where id in (1, 11000); update small set n = 1')
