@@ -12,7 +12,7 @@ import { functionAlternative } from './unsupported.ts'
 import { CalendarDate } from '../values/times.ts'
 import { textOf, timeOf } from './values.ts'
 import type { Value } from '../values/value.ts'
-import { conversions, reporter, textOrderCheck } from './warnings.ts'
+import { conversions, remoteTimeCheck, reporter, textOrderCheck } from './warnings.ts'
 
 /** Compiles an expression. Throws SqlError if it is invalid in this scope. */
 export function compile(expression: Expression, scope: Scope): Compute {
@@ -103,9 +103,10 @@ function comparer(subject: string, { observations, nowMs }: Scope): (left: Value
     observations,
     `${subject} could not compare {n} pair{|s} of values of different types, such as {value}.`,
   )
-  const check = /^"([<>]=?|between)"$/.test(subject) ? textOrderCheck(observations, subject) : undefined
+  const isOrder = /^"([<>]=?|between)"$/.test(subject)
+  const check = (isOrder ? textOrderCheck : remoteTimeCheck)(observations, subject)
   return (left, right) => {
-    check?.(left, right)
+    check(left, right)
     return left === null || right === null ? null : (compare(left, right, nowMs) ?? report([left, right]))
   }
 }

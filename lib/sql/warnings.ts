@@ -86,6 +86,20 @@ export function conversions(observations: Observations, subject: string, nowMs: 
   }
 }
 
+/** Returns a check for the times of PostgreSQL that cannot be parsed, such as `infinity` or a year BC. */
+export function remoteTimeCheck(observations: Observations, subject: string): (left: Value, right: Value) => void {
+  const report = reporter(
+    observations,
+    `${subject} compared a time outside the years 1 to 9999 as text, such as {value}.`,
+  )
+  const remote = /^(?:-?infinity$|(?:[+-]\d{4,6}|\d{5,6})-\d\d-\d\d[T ]\d\d:|\d{4}-\d\d-\d\d .* BC$)/
+  return (left, right) => {
+    if (typeof left !== 'string' || typeof right !== 'string' || left === right) return
+    if (remote.test(left)) report(left)
+    else if (remote.test(right)) report(right)
+  }
+}
+
 /** Returns a check for strings whose order as text is probably not the order that the query means. */
 export function textOrderCheck(observations: Observations, subject: string): (left: Value, right: Value) => void {
   const report = reporter(
@@ -93,15 +107,10 @@ export function textOrderCheck(observations: Observations, subject: string): (le
     `${subject} compared numbers or times as text, such as {value}. Convert them with ::number or ::time.`,
   )
   const [decimal, longInteger] = [/^-?\d+\.\d+$/, /^\d{16,19}$/]
-  const reportRemote = reporter(
-    observations,
-    `${subject} compared a time outside the years 1 to 9999 as text, such as {value}.`,
-  )
-  const remote = /^(?:-?infinity$|(?:[+-]\d{4,6}|\d{5,6})-\d\d-\d\d|\d{4}-\d\d-\d\d.* BC$)/
+  const checkRemote = remoteTimeCheck(observations, subject)
   return (left, right) => {
     if (typeof left !== 'string' || typeof right !== 'string') return
-    if (!isPlainTime(left) && remote.test(left)) return void reportRemote(left)
-    if (!isPlainTime(right) && remote.test(right)) return void reportRemote(right)
+    checkRemote(left, right)
     if (left[4] === '-') return
     const isMisordered = decimal.test(left) && decimal.test(right) && left < right !== Number(left) < Number(right)
     if (isMisordered || (longInteger.test(left) && isoTimeOf(right) !== null)) report([left, right])

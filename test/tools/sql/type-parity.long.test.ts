@@ -59,8 +59,10 @@ async function drawHistory(random: Seeded, index: number, database) {
     (operator) => `where ${where} and v ${operator} ${literal(random.pick(values))}`,
   )
   let tail = random.pick([...comparisons, `where ${where} group by v`])
-  // Some types have no equality or no order.
-  await database.run(`select count(*) from ${table} ${tail}`).catch(() => (tail = `where ${where} and v is not null`))
+  // Some types have no equality or no order. PostgreSQL applies `is null` to each field of a composite value.
+  await database
+    .run(`select count(*) from ${table} ${tail}`)
+    .catch(() => (tail = `where ${where} and v::text is not null`))
   const select = (from: string) => `select count(*) as rows, sum(n) as total from ${from} ${tail}`
   const topic = `shop.public.${table}`
   const file =
