@@ -105,7 +105,7 @@ export async function mayListClients(cluster: Cluster): Promise<boolean> {
 
 /**
  * Returns the denied topics of the applications that have looked for a group's coordinator, most recent first. A
- * consumer of librdkafka does not join its group until it may describe a topic, so nothing else links it to the group.
+ * consumer may not get to join its group until it may describe its topics, so nothing else links it to the group.
  */
 export async function denialsBeforeJoin(cluster: Cluster, groupId: string): Promise<readonly ClientRejection[]> {
   if (!(await mayListClients(cluster))) return []
@@ -116,8 +116,8 @@ export async function denialsBeforeJoin(cluster: Cluster, groupId: string): Prom
   // The two requests may have reached different brokers.
   const seekers = new Set(entries.filter(({ soughtGroups }) => soughtGroups.includes(groupId)).map(keyOf))
   return mergeRejections(entries.flatMap((entry) => (seekers.has(keyOf(entry)) ? entry.rejections : []))).filter(
-    ({ reason, api, resourceName, detail }) =>
-      reason === 'TOPIC_AUTHORIZATION_FAILED' && api === 'Metadata' && detail === 'describe' && resourceName !== '',
+    ({ reason, api, resourceName }) =>
+      reason === 'TOPIC_AUTHORIZATION_FAILED' && /^Metadata$|GroupHeartbeat$/.test(api) && resourceName !== '',
   )
 }
 

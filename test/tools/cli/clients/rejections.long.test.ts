@@ -52,11 +52,16 @@ const join = (groupId, others = {}) =>
     ...{ groupId, sessionTimeoutMs: 30_000, rebalanceTimeoutMs: 30_000, memberId: '', protocolType: 'consumer' },
     ...{ protocols: [{ name: 'other', metadata: Buffer.alloc(10) }], ...others },
   })
-const heartbeat = (others) =>
-  frame(consumerGroupHeartbeat, 1, {
-    ...{ groupId: 'other', memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 30_000, topicPartitions: [] },
-    ...{ subscribedTopicNames: ['plain'], ...others },
-  })
+const heartbeat = (others, clientId?: string) =>
+  frame(
+    consumerGroupHeartbeat,
+    1,
+    {
+      ...{ groupId: 'other', memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 30_000, topicPartitions: [] },
+      ...{ subscribedTopicNames: ['plain'], ...others },
+    },
+    clientId,
+  )
 const staticMember = (memberId, memberEpoch) => heartbeat({ groupId: 'static', instanceId: 'i', memberId, memberEpoch })
 const commit = (committedMetadata) =>
   frame(offsetCommit, 2, {
@@ -179,16 +184,17 @@ t.test('a name with control characters matches its group, and forges no line', a
 
 t.test('a consumer that is denied its topic before it joins is found by its search for the coordinator', async (t) => {
   await output('acl deny ANONYMOUS to describe hidden')
-  await send([
-    frame(findCoordinator, 2, { key: 'unjoined' }, 'rdkafka'),
-    frame(metadata, 4, { topics: [{ name: 'hidden' }], allowAutoTopicCreation: false }, 'rdkafka'),
-  ])
+  const firstRequests = {
+    classic: frame(metadata, 4, { topics: [{ name: 'hidden' }], allowAutoTopicCreation: false }, 'classic'),
+    consumer: heartbeat({ groupId: 'new-consumer', subscribedTopicNames: ['hidden'] }, 'consumer'),
+  }
+  for (const [type, request] of Object.entries(firstRequests))
+    await send([frame(findCoordinator, 2, { key: `new-${type}` }, type), request])
   // The command has the same user as the consumer, and must be able to see the topic.
   await output('acl remove ANONYMOUS to describe hidden')
-  const { findings } = JSON.parse(await output('explain group unjoined --json --timeout 2m'))
-  assertMatch(t, findings, [
-    { cause: 'not allowed', remedies: [{ command: 'samsa acl allow ANONYMOUS to read hidden' }] },
-  ])
+  const expected = [{ cause: 'not allowed', remedies: [{ command: 'samsa acl allow ANONYMOUS to read hidden' }] }]
+  for (const type of Object.keys(firstRequests))
+    assertMatch(t, JSON.parse(await output(`explain group new-${type} --json --timeout 2m`)).findings, expected, type)
   assertMatch(t, await run('explain group misspelled --timeout 2m'), { stdout: '', stderr: /does not exist/ })
 })
 
