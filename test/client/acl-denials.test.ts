@@ -36,6 +36,11 @@ const refusals = [
   ],
 ] as const
 
+t.test('a topic that is named like a keyword is not mistaken for the cluster', async (t) => {
+  const denial = describeDenial('TOPIC_AUTHORIZATION_FAILED', { topic: 'cluster' })
+  t.equal(denial?.command, 'samsa acl allow USER to describe topic cluster')
+})
+
 t.test('each denial includes its resource and a valid `samsa acl` command', (t) => {
   for (const [error, about, text, command] of refusals) {
     t.strictSame(describeDenial(error, about), { text, command })

@@ -63,7 +63,7 @@ export function mostSevereFirst(a: Verdict, b: Verdict): number {
   return severity[a.health] - severity[b.health]
 }
 
-/** Converts a verdict to a finding, in which all lists are present. Its texts contain names that clients chose. */
+/** Converts a verdict to a finding, in which all lists are present. Its messages contain names that clients chose. */
 export function findingOf(verdict: Verdict): Finding {
   const { cause, health, sentences, observations, possibleCauses = [], remedies = [], partitions = [] } = verdict
   const names = partitions.map(({ topic, partition }) => ({ topic, partition }))

@@ -60,7 +60,7 @@ const effects = {
     isCertain: true,
     apply: (group) => withPartitions(group, { ...withoutOffsets, leader: -1, isr: [] }),
   },
-  // The high watermark stands still, so the group has consumed all that it can see.
+  // The high watermark stalls, so the group has consumed all that it can see.
   belowMinimum: {
     cause: 'too few replicas in sync',
     isCertain: true,

@@ -31,7 +31,7 @@ export interface CountedRejection extends Required<RejectedRequest> {
   lastAt: Millis
 }
 
-/** A client. Its texts are stored as the client has sent them, so all output must escape them. */
+/** A client. Its strings are stored as the client has sent them, so all output must escape them. */
 export interface ClientEntry {
   readonly clientId: string
   readonly host: string

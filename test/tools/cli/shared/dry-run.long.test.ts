@@ -47,7 +47,8 @@ t.test('--dry-run reports changes to a running cluster without applying them', a
     const listed = ['acl list', 'quota list', 'user list', 'group lag billing', 'topic describe', 'quorum describe']
     const outputs = []
     for (const command of listed) outputs.push(JSON.parse((await run(`${command} --json`)).stdout))
-    return JSON.stringify(outputs, (key, value: unknown) => (/(ago|offset|lag|watermark)$/i.test(key) ? 0 : value))
+    const changing = /(ago|agoMs|observedMs|offset|lag|watermark)$/i
+    return JSON.stringify(outputs, (key, value: unknown) => (changing.test(key) ? 0 : value))
   }
   const prepared = ['acl allow app to read orders', 'quota set user app write 1MB', 'user create app --generate']
   for (const command of prepared) assertMatch(t, await run(command), { code: 0 })
