@@ -66,7 +66,7 @@ t.test('no route changes a read-only cluster, or reveals its credentials', async
       'consume __consumer_offsets -e -f .',
     ])
       texts.push(await output(`${line} --profile prod`))
-    return texts
+    return texts.map((text) => text.replaceAll(/"(observedMs|agoMs)":\d+/g, ''))
   }
   const before = await state()
   const registry = {
