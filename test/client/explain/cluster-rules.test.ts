@@ -217,7 +217,7 @@ t.test('a name that a client has chosen forges no line, and widens no grant', as
   }
   const { sentences, observations } = findingFor('a\nb', { clientId: 'c\u001b' })
   t.strictSame(sentences, ['A client of a\\nb is missing a permission: user "app" may not read group "a\\nb".'])
-  t.match(observations[0], 'c\\u001B (127.0.0.1)')
+  t.strictSame(observations, ['c\\u001B (127.0.0.1) was last denied 500 ms ago.'])
   const commandsFor = (name: string, others?: object) => findingFor(name, others).remedies.map(({ command }) => command)
   for (const name of ['*', 'a*', '--all', 'a\nb']) t.strictSame(commandsFor(name), [], JSON.stringify(name))
   t.strictSame(commandsFor('50%'), ['samsa acl allow app to read group 50%'])

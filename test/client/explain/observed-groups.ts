@@ -1,4 +1,4 @@
-/** Builds the observations of a working, a stalled or an abandoned group of each type, from the recording of a real one. */
+/** Builds the observations of a working, a stalled or an abandoned group of each type, from a recording. */
 import type { ObservedGroup } from '../../../lib/client/explain/observed-group.ts'
 import { recording } from './recordings.ts'
 

@@ -66,7 +66,8 @@ t.test('no route changes a read-only cluster, or reveals its credentials', async
       'consume __consumer_offsets -e -f .',
     ])
       texts.push(await output(`${line} --profile prod`))
-    return texts.map((text) => text.replaceAll(/"(observedMs|agoMs)":\d+/g, ''))
+    // Reading a topic changes its last users, which are not stored.
+    return texts.map((text) => text.replaceAll(/"users":\{.*?\]\}/g, ''))
   }
   const before = await state()
   const registry = {
