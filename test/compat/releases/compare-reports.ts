@@ -91,11 +91,14 @@ async function runRound(cluster, programs: ReadonlyMap<string, string>, conditio
   }
   await (round === undefined ? runAll() : round.restricted(runAll))
   if (['leaderless', 'stopped'].includes(condition)) await forEachLimited(last, 6, run)
-  else
-    for (const cell of last) {
+  else {
+    // These commands move leaders and replicas. A first pass, whose results are overwritten, leaves the cluster in the
+    // state in which each later pass begins, so that the first build has no more work than the others.
+    for (const cell of [...cellsOf(clusterChanges, builds[0], ''), ...last]) {
       await run(cell)
       if (cell.after !== undefined) await cluster.output(`${cell.after} --timeout 120`)
     }
+  }
   await round?.repair()
   await round?.end()
   return outputs
