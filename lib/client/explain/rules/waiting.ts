@@ -7,7 +7,8 @@ import type { ErrorName } from '../../../common/errors.ts'
 import type { Millis, Timestamp } from '../../../common/ids.ts'
 import { describeDenial, withUser } from '../../acl-denials.ts'
 import type { TransactionInfo } from '../../admin/transactions.ts'
-import type { DeniedRequest } from '../client-activity.ts'
+import type { GroupDescription } from '../../admin/groups.ts'
+import type { ClientName, DeniedRequest } from '../client-activity.ts'
 import { duration } from '../../../common/quantities.ts'
 import { formatClient, formatPartitions, formatTime, formatTimes, type Remedy } from '../finding.ts'
 import { type NamedPartition, partitionKey } from '../../topic-partition.ts'
@@ -133,17 +134,28 @@ export const noLeader: Rule = ({ partitions }) => {
 }
 
 /** Detects an ACL denial for the group or one of its topics that is more recent than the last commit. */
-export const notAllowed: Rule = ({ name, at, clients, partitions, missingTopics }) => {
+export const notAllowed: Rule = ({ name, group, at, clients, partitions, missingTopics }) => {
   const topics = new Set([...partitions.map(({ topic }) => topic), ...missingTopics])
   const committed = Math.max(0, ...partitions.map(({ commits }) => commits.at(-1)?.at ?? 0))
-  const refusal = clients?.refusals.find(
-    ({ resourceType, resourceName, at: refusedAt }) =>
-      refusedAt > committed && (resourceType === 'topic' ? topics.has(resourceName) : resourceName === name),
-  )
+  const refusal = clients?.refusals.find((denial) => denial.at > committed && deniesGroup(denial, group, topics))
   const verdict = refusalVerdict(`A client of ${name}`, at, refusal)
   const isAffected = ({ topic }: NamedPartition): boolean =>
     refusal?.resourceType !== 'topic' || topic === refusal.resourceName
   return verdict === undefined ? undefined : { ...verdict, partitions: partitions.filter(isAffected) }
+}
+
+/**
+ * Whether a denial keeps a group from consuming. Other clients, such as a lag monitor, may name the group, and other
+ * applications may have the client id of its members.
+ */
+export function deniesGroup(denial: DeniedRequest, group: GroupDescription, topics: ReadonlySet<string>): boolean {
+  const { operation, resourceType, resourceName, clientId, clientHost } = denial
+  const isSender = (member: ClientName): boolean => member.clientId === clientId && member.clientHost === clientHost
+  return (
+    (operation === 'read' || operation === 'describe') &&
+    (resourceType === 'topic' ? topics.has(resourceName) : resourceName === group.groupId) &&
+    (group.members.length === 0 || group.members.some(isSender))
+  )
 }
 
 const errors: Readonly<Record<string, ErrorName>> = {
@@ -153,13 +165,17 @@ const errors: Readonly<Record<string, ErrorName>> = {
   cluster: 'CLUSTER_AUTHORIZATION_FAILED',
 }
 
-/** Describes the permission that a client is missing, and the command that grants it. */
+/** Like `denialVerdict`, for a consumer. */
 export function refusalVerdict(who: string, now: Timestamp, refusal: DeniedRequest | undefined): Verdict | undefined {
   if (refusal === undefined) return undefined
-  const { principal, operation, resourceType, resourceName } = refusal
   // Suggest Read instead of Describe: consumers need Read anyway, and it implies Describe.
-  const needed = operation === 'describe' ? 'read' : (operation as AclOperation)
-  const about = { [resourceType]: resourceName, operation: needed }
+  return denialVerdict(who, now, refusal.operation === 'describe' ? { ...refusal, operation: 'read' } : refusal)
+}
+
+/** Describes the permission that a client is missing, and the command that grants it. */
+export function denialVerdict(who: string, now: Timestamp, refusal: DeniedRequest): Verdict | undefined {
+  const { principal, operation, resourceType, resourceName } = refusal
+  const about = { [resourceType]: resourceName, operation: operation as AclOperation }
   const denial = describeDenial(errors[resourceType] ?? 'NONE', about)
   if (denial === undefined) return undefined
   const user = principal.slice(principal.indexOf(':') + 1)
@@ -168,7 +184,7 @@ export function refusalVerdict(who: string, now: Timestamp, refusal: DeniedReque
     health: 'unhealthy',
     sentences: [`${who} is missing a permission: ${withUser(denial.text, user)}`],
     observations: [`${formatClient(refusal)} was last denied ${duration(now - refusal.at)} ago.`],
-    remedies: [{ purpose: 'To allow it', command: withUser(denial.command, user) }],
+    remedies: denial.command === undefined ? [] : [{ purpose: 'To allow it', command: withUser(denial.command, user) }],
   }
 }
 

@@ -3,16 +3,25 @@
  */
 import { errorCode } from '../../../common/errors.ts'
 import { describeGroupActivity } from '../../../protocol/schemas/10005-describe-group-activity.ts'
-import { type ApiHandler, defineApi, type Services } from '../handler.ts'
+import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
+import type { KnownActivity } from '../monitoring/group-activity-types.ts'
 import { authorize, clusterResource } from '../security/authorization.ts'
+import type { ClientRejection, Rejection } from '../../../common/client-rejections.ts'
+import type { Millis } from '../../../common/ids.ts'
+import { rejectionsOf } from './shared/client-reports.ts'
 import { authorizeGroup } from './shared/groups.ts'
 
-export function describeGroupActivityApi({ groupActivity, quorum, clock }: Services): ApiHandler {
+/** How long a rejection is reported. */
+const recentMs: Millis = 600_000
+const maxRejections = 200
+
+export function describeGroupActivityApi(services: Services): ApiHandler {
+  const { groupActivity, quorum, clock } = services
   return defineApi({
     schema: describeGroupActivity,
     handle({ groupId, clients }, context) {
       authorizeGroup(context, 'describe', groupId)
-      const { members, ended, fetches, refusals } = groupActivity.describe(
+      const { members, ended, fetches, isOfGroup } = groupActivity.describe(
         groupId,
         clients.map(({ clientId, clientHost }) => ({ clientId, host: clientHost.replace('/', '') })),
         context.signal,
@@ -23,6 +32,9 @@ export function describeGroupActivityApi({ groupActivity, quorum, clock }: Servi
         clientHost: `/${source.host}`,
         agoMs: Math.round(now - atMs),
       })
+      const rejections = recentRejections(groupId, isOfGroup, services, context)
+      const isDenial = ({ reason }: Rejection): boolean => reason.endsWith('_AUTHORIZATION_FAILED')
+      const seesUsers = authorize(context, 'describe', clusterResource)
       return {
         errorCode: 0,
         members: members.map((member) => ({
@@ -53,15 +65,14 @@ export function describeGroupActivityApi({ groupActivity, quorum, clock }: Servi
             }))
           }),
         })),
-        refusals: authorize(context, 'describe', clusterResource)
-          ? refusals.map((denial) => ({
-              principal: denial.principal,
-              ...client(denial, denial.atMs),
-              operation: denial.operation,
-              resourceType: denial.resource.type,
-              resourceName: denial.resource.name,
-            }))
-          : [],
+        refusals: (seesUsers ? rejections.filter(isDenial) : []).map((denial) => ({
+          ...denial,
+          ...client(denial, now - denial.agoMs),
+          operation: denial.detail,
+        })),
+        rejections: rejections
+          .filter((rejection) => !isDenial(rejection) && (seesUsers || rejection.reason !== 'failedAuthentication'))
+          .map((rejection) => (seesUsers ? rejection : { ...rejection, principal: '' })),
       }
     },
     errorResponse: (_request, error, errorMessage) => ({
@@ -73,4 +84,29 @@ export function describeGroupActivityApi({ groupActivity, quorum, clock }: Servi
       refusals: [],
     }),
   })
+}
+
+/** Returns the rejections of a group's clients, and other rejections that name the group, most recent first. */
+function recentRejections(
+  groupId: string,
+  isOfGroup: KnownActivity['isOfGroup'],
+  services: Services,
+  context: RequestContext,
+): readonly ClientRejection[] {
+  const isAboutGroup = ({ resourceType, resourceName }: Pick<Rejection, 'resourceType' | 'resourceName'>): boolean =>
+    resourceType === 'group' && resourceName === groupId
+  const entries = services.clients.all()
+  const own = new Set(entries.filter((entry) => isOfGroup(entry) || entry.shareGroups.includes(groupId)))
+  // A connection that fails before its first request, as in a TLS handshake, has only its address.
+  const hosts = new Set(authorize(context, 'describe', clusterResource) ? Array.from(own, ({ host }) => host) : [])
+  return entries
+    .flatMap((entry) => {
+      if (own.has(entry)) return rejectionsOf(entry, services, context)
+      if (entry.clientId === '' && hosts.has(entry.host))
+        return rejectionsOf(entry, services, context).filter((one) => one.api === '' || isAboutGroup(one))
+      return entry.rejections.some(isAboutGroup) ? rejectionsOf(entry, services, context).filter(isAboutGroup) : []
+    })
+    .filter(({ agoMs }) => agoMs < recentMs)
+    .sort((a, b) => a.agoMs - b.agoMs)
+    .slice(0, maxRejections)
 }

@@ -16,6 +16,7 @@ const keysByCommand: Readonly<Record<string, string>> = {
   status: `nodes partitions problems warnings findings quarantine forks unreachableAddresses outdatedNodes
     health quorum stores verdicts durability lackingTopics ignoringAcls`,
   ps: 'clusters',
+  clients: 'clients evicted observedMs',
   save: 'saved',
   produce: 'records failed unknown partitions',
   dump: 'records bytes',
