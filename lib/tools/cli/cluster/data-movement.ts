@@ -2,6 +2,7 @@
  * Runs the moves of `samsa cluster rebalance` and `samsa cluster decommission` to completion, a few at a time. The
  * waiting moves are not stored anywhere, because both commands plan them again when they resume.
  */
+import { awaitAgreement } from '../../../client/admin/broker-agreement.ts'
 import { describeDisks } from '../../../client/admin/log-dirs.ts'
 import { type ReassignmentView, viewReassignments } from '../../../client/admin/reassignment-progress.ts'
 import { requestMoves } from '../../../client/admin/reassignments.ts'
@@ -61,8 +62,12 @@ export async function moveData(cluster: Cluster, movement: Movement, timeoutMs: 
       const all = await viewReassignments(cluster, timeoutMs)
       const awaited = all.filter(isAwaited)
       if (pending.length + awaited.length === 0) {
-        if (isConfirmed)
-          return all.length === 0 && hasMoved ? void (await removeThrottle(cluster, timeoutMs)) : undefined
+        if (isConfirmed) {
+          if (all.length === 0 && hasMoved) await removeThrottle(cluster, timeoutMs)
+          // Another broker may not have applied the last move yet, and the user's next command may ask that one.
+          const topics = [...new Set(moves.map(({ topic }) => topic))]
+          return topics.length === 0 ? undefined : void (await awaitAgreement(cluster, topics, '', timeoutMs))
+        }
         // The list may have come from a broker that does not know the newest reassignments yet.
         await awaitMetadata(cluster, timeoutMs)
         isConfirmed = true
