@@ -108,12 +108,20 @@ export async function clientActivity(
     ...entry,
     at: now - agoMs,
   })
+  // Another user's client is no member, even if it has the same client id and address.
+  const users = new Set(responses.flatMap((response) => response.users.map(({ principal }) => principal)))
+  const mayBeMember = ({ principal }: { readonly principal: string }): boolean =>
+    members.length === 0 || users.size === 0 || users.has(principal)
   return {
     members: (first?.members ?? []).map(withTimestamp),
     ended: (first?.ended ?? []).map(withTimestamp),
     fetches: responses.flatMap(({ fetches }) => fetches.map(withTimestamp)),
-    refusals: responses.flatMap(({ refusals }) => refusals.map(withTimestamp)).sort((a, b) => b.at - a.at),
-    rejections: mergeRejections(responses.flatMap(({ rejections }) => rejections)),
+    refusals: responses
+      .flatMap(({ refusals }) => refusals.filter(mayBeMember).map(withTimestamp))
+      .sort((a, b) => b.at - a.at),
+    rejections: mergeRejections(
+      responses.flatMap(({ rejections }) => rejections.filter((one) => one.api === '' || mayBeMember(one))),
+    ),
   }
 }
 

@@ -73,7 +73,8 @@ export function findingOf(verdict: Verdict): Finding {
     sentences: sentences.map(printable),
     observations: observations.map(printable),
     possibleCauses: possibleCauses.map(printable),
-    remedies,
+    // An escaped name would select another resource, and a raw one could forge lines.
+    remedies: remedies.filter(({ command }) => printable(command) === command),
     partitions: names,
   }
 }

@@ -107,9 +107,14 @@ async function explainUndescribedGroup(cluster: Cluster, groupId: string, error:
   const isMissing = error instanceof ResponseError && error.error === 'GROUP_ID_NOT_FOUND'
   if (!isMissing && !isTransient(error)) throw error
   const known = await observeCluster(cluster, groupId, undefined)
-  const refusal = isMissing ? (known.clients?.refusals[0] ?? (await deniedTopic(cluster, groupId))) : undefined
+  const ofCluster = clusterVerdicts(groupId, known, undefined, Infinity)
+  // A denied topic is linked to the group only by its client, so a rejection that names the group takes precedence.
+  const isRejected = ofCluster.some(({ cause }) => cause === 'requests rejected')
+  const refusal = isMissing
+    ? (known.clients?.refusals[0] ?? (isRejected ? undefined : await deniedTopic(cluster, groupId)))
+    : undefined
   const denial = refusalVerdict(`${groupId} does not exist, and a client`, cluster.deps.clock.now(), refusal)
-  const verdicts = [...(denial === undefined ? [] : [denial]), ...clusterVerdicts(groupId, known, undefined, Infinity)]
+  const verdicts = [...(denial === undefined ? [] : [denial]), ...ofCluster]
   // A name that is merely misspelled must stay an error.
   const relevant = verdicts.filter(({ cause }) => (cause === 'coordinator unavailable') !== isMissing)
   if (relevant.length === 0) throw error

@@ -62,5 +62,7 @@ export const describeGroupActivity = api(10005, 'DescribeGroupActivity', '0', '0
     }),
     /** The other rejected requests, most recent first. Without that permission, their principals are empty. */
     rejections: array('0+', rejectionFields, { tag: 0 }),
+    /** The users as which members have reached this node. It needs the same permission as `refusals`. */
+    users: array('0+', { principal: string('0+') }, { tag: 1 }),
   },
 })

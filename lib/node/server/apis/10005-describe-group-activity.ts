@@ -35,8 +35,11 @@ export function describeGroupActivityApi(services: Services): ApiHandler {
       const rejections = recentRejections(groupId, isOfGroup, services, context)
       const isDenial = ({ reason }: Rejection): boolean => reason.endsWith('_AUTHORIZATION_FAILED')
       const seesUsers = authorize(context, 'describe', clusterResource)
+      const workers = services.clients.all().filter(({ shareGroups }) => shareGroups.includes(groupId))
+      const users = new Set(seesUsers ? [...members, ...workers].map(({ principal }) => principal) : [])
       return {
         errorCode: 0,
+        users: Array.from(users, (principal) => ({ principal })),
         members: members.map((member) => ({
           memberId: member.memberId,
           ...client(member, member.seenMs),

@@ -10,6 +10,7 @@ export interface Client {
 /** A member from which this node has received requests. */
 export interface SeenMember extends Client {
   readonly memberId: string
+  readonly principal: string
   readonly joinedMs: Millis
   seenMs: Millis
   /** Aborted when the connection closes. */

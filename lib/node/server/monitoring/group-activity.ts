@@ -117,7 +117,7 @@ export class GroupActivity {
       this.#end(request.groupId, request.memberId, 'expired', null)
   }
 
-  #recordSeen(groupId: string, memberId: string, { signal, clientId, host }: RequestContext): void {
+  #recordSeen(groupId: string, memberId: string, { signal, clientId, host, principal }: RequestContext): void {
     const group: Group = this.#groups.get(groupId) ?? { members: [], ended: [] }
     const now = this.#now()
     const index = group.members.findIndex((member) => member.memberId === memberId)
@@ -139,6 +139,7 @@ export class GroupActivity {
       memberId,
       clientId: clientId ?? '',
       host,
+      principal,
       joinedMs,
       seenMs: now,
       signal,

@@ -49,7 +49,8 @@ export function recordRejections(
   }
   const response = given as Response
   const { groupId } = request as { readonly groupId?: string | null }
-  if (api === 'ShareFetch' || api === 'ShareGroupHeartbeat') table.joined(client, groupId ?? '')
+  if ((api === 'ShareFetch' || api === 'ShareGroupHeartbeat') && !response.errorCode)
+    table.joined(client, groupId ?? '')
   const record = (code: number, topic?: TopicPart): void => {
     const reason = errorName(code)
     if (!isRejectionReason(reason) || reason.endsWith('_AUTHORIZATION_FAILED')) return

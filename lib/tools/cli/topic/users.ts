@@ -1,6 +1,7 @@
 /** The last writers and readers of topics, and the selection of the topics that have none. */
 import { userOf } from '../../../client/admin/client-text.ts'
 import { describeTopicUsers, mayListClients, type SeenClient, type TopicUsers } from '../../../client/admin/clients.ts'
+import { listGroups } from '../../../client/admin/groups.ts'
 import { listOffsets } from '../../../client/admin/offsets.ts'
 import type { Cluster, TopicInfo } from '../../../client/cluster.ts'
 import { KafkaError } from '../../../client/errors.ts'
@@ -66,10 +67,15 @@ export async function unusedTopics(
           'The restart or removal of a broker starts the observation again. Use a shorter time, or ask again later.',
       },
     )
+  // A program reads its internal topics only when it restores its state, but needs them for as long as it exists.
+  const groups = (await listGroups(cluster, timeoutMs)).map(({ groupId }) => `${groupId}-`)
+  const isOfProgram = (name: string): boolean =>
+    /-(changelog|repartition)$/.test(name) && groups.some((prefix) => name.startsWith(prefix))
   const idle = topics.filter(({ name }) => {
     const users = byTopic.get(name)
     return (
       users !== undefined &&
+      !isOfProgram(name) &&
       users.observedMs >= periodMs &&
       [...users.writers, ...users.readers].every(({ agoMs }) => agoMs >= periodMs)
     )

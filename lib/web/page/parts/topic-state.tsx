@@ -4,13 +4,14 @@ import { Badge } from './badge.tsx'
 import { count } from './text.ts'
 import { useStore } from '../store.ts'
 
-type Counts = Pick<AffectedTopic, 'offline' | 'underReplicated'> & Partial<Pick<AffectedTopic, 'underMinIsr'>>
+type Counts = Pick<AffectedTopic, 'name' | 'offline' | 'underReplicated'>
 
 /** A badge with the number of the topic's partitions that have its worst problem. */
 export function TopicState({ topic }: { readonly topic: Counts }) {
   const { picture } = useStore()
   if (topic.offline > 0) return <Badge tone="bad">{count(topic.offline)} offline</Badge>
-  if ((topic.underMinIsr ?? 0) > 0) return <Badge tone="bad">{count(topic.underMinIsr)} below minimum</Badge>
+  const underMinIsr = picture.health?.worst.find(({ name }) => name === topic.name)?.underMinIsr ?? 0
+  if (underMinIsr > 0) return <Badge tone="bad">{count(underMinIsr)} below minimum</Badge>
   if (topic.underReplicated > 0) return <Badge tone="warn">{count(topic.underReplicated)} under-replicated</Badge>
   if (picture.assessment?.isCurrent === false) return <Badge>Last known: in sync</Badge>
   return <Badge tone="good">In sync</Badge>

@@ -36,11 +36,6 @@ export function ClientsView() {
     >
       <div class="toolbar">{field}</div>
       <Loading state={state} />
-      {data?.incomplete !== undefined && (
-        <p class="caution" role="status">
-          {data.incomplete}
-        </p>
-      )}
       {rejections.length > 0 && (
         <Card title="Rejected requests">
           <ul class="rows">

@@ -1,5 +1,6 @@
 /** Crosses the reasons for which a broker rejects a connection with `clients`, and with the diagnoses of groups. */
 import t from 'tap'
+import { openCluster } from '../../../../lib/client/api/open-cluster.ts'
 import { freePort } from '../../../../lib/tools/local-cluster/port-search.ts'
 import { saslHandshake } from '../../../../lib/protocol/schemas/17-sasl-handshake.ts'
 import { describeGroupActivity } from '../../../../lib/protocol/schemas/10005-describe-group-activity.ts'
@@ -62,4 +63,32 @@ t.test('a diagnosis warns if its bootstrap addresses belong to different cluster
   })
   const alone = await run(`explain group billing --bootstrap ${addresses[0]} --timeout 2m`)
   assertMatch(t, alone, { stderr: /^samsa: group "billing" does not exist/ })
+})
+
+t.test("another user's denials do not count against a group, even with its members' client id", async (t) => {
+  const [plain, sasl] = [await freePort(), await freePort()]
+  await testNode(t, {
+    listeners: `PLAINTEXT://127.0.0.1:${plain},SASL_PLAINTEXT://127.0.0.1:${sasl}`,
+    'sasl.enabled.mechanisms': 'SCRAM-SHA-256',
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'super.users': 'User:ANONYMOUS',
+  })
+  const flags = `--bootstrap 127.0.0.1:${plain} --json --timeout 2m`
+  await output(`topic create shared ${flags}`)
+  await output(`user create other ${flags}`, 'a secret\n')
+  const groups = startGroups(`127.0.0.1:${plain}`, 'shared')
+  t.teardown(() => groups.stop())
+  await groups.progress()
+  const login = { mechanism: 'SCRAM-SHA-256', username: 'other', password: 'a secret' }
+  const stranger = openCluster({ bootstrapServers: `127.0.0.1:${sasl}`, clientId: 'shared', sasl: login })
+  const denials = setInterval(() => void stranger.metadata(['shared']).catch(() => undefined), 50)
+  t.teardown(() => (clearInterval(denials), stranger.close()))
+  await until('the denials are listed', async () =>
+    (await output(`clients --rejected ${flags}`)).includes('User:other'),
+  )
+  const diagnoses = await Promise.all(groupKinds.map((kind) => output(`explain group shared-${kind} ${flags}`)))
+  t.strictSame(
+    diagnoses.flatMap((text) => faultsOf(text)),
+    [],
+  )
 })
