@@ -106,5 +106,5 @@ function withoutValue({ offset, timestamp, key, headers }: KeyedRecord): KeyedRe
 
 function deletionOf({ topic, partition }: Range, { key, headers }: KeyedRecord, isMoved: boolean): Deletion {
   const all = isMoved ? [...headers, { key: movedHeader, value: Buffer.alloc(0) }] : headers
-  return { deletion: { topic, partition, key, headers: all }, isMoved }
+  return { deletion: { topic, partition, key, headers: all } }
 }

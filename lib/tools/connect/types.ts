@@ -113,8 +113,6 @@ export interface Deletion {
     readonly key: Buffer
     readonly headers: readonly { readonly key: string; readonly value: Buffer | null }[]
   }
-  /** Whether the row still exists, with another encoding of its key or in another partition. */
-  readonly isMoved: boolean
 }
 
 /** A part of a source's batch. */

@@ -232,9 +232,11 @@ async function testErrors(t: Test, url: string): Promise<void> {
       )
       t.strictSame([outcome, await read(table, 'id')], [expected, expected === 'skipped' ? ['1', '3'] : []], statement)
     }
-  if (kind !== 'sqlite') return
-  await run('create table typed (id integer primary key, n integer) strict')
-  t.strictSame((await write('typed', {}, [[1, '{"n":"x"}']])).rejected, [0])
+  const types = { postgresql: ['tsvector)', 'jsonpath)', 'tsquery)'], mysql: [], sqlite: ['integer) strict'] }[kind]
+  for (const [index, type] of types.entries()) {
+    await run(`create table typed${index} (id integer primary key, n ${type}`)
+    t.strictSame((await write(`typed${index}`, {}, [[1, `{"n":"'x"}`]])).rejected, [0], type)
+  }
 }
 
 async function testKeySpellings(t: Test, url: string): Promise<void> {

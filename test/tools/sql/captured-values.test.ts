@@ -191,7 +191,8 @@ t.test('a table over a stream that can lose changes warns, and stops at a lost d
       query,
     )
     run.send('rows', null, { key: '1' })
-    if (isLossy) assertThrows(t, rows, { message: /keeps that delete from reaching the table "out"/ }, query)
+    if (query.includes('where')) assertMatch(t, (rows(), warnings.at(-1)), /^1 delete did not pass "where"/)
+    else if (isLossy) assertThrows(t, rows, { message: /keeps that delete from reaching the table "out"/ }, query)
     else t.strictSame(rows(), [{ n: 0 }])
   }
 })

@@ -16,9 +16,14 @@ const renaming = {
 const tables = {
   truncated: { change: 'truncate truncated; insert into truncated values (3, 30), (100, 1)' },
   emptied: { change: 'truncate emptied' },
-  widened: { change: 'alter table widened alter id type bigint; delete from widened where id = 1', converter: avro },
+  widened: {
+    change:
+      'alter table widened alter id type bigint; delete from widened where id = 1; update widened set n = 0 where id > 35',
+    converter: avro,
+  },
   renamed: { change: 'alter table renamed rename id to number', hasSink: false },
   spread: { change: 'update spread set n = n + 1 where id < 20', partitions: 5 },
+  extended: { change: 'alter table extended drop constraint extended_pkey, add primary key (id, n)' },
   shifted: { change: 'update shifted set id = id + 1', key: 'deferrable' },
 }
 
@@ -35,7 +40,11 @@ t.test(
         `create table ${name} (id int primary key ${key}, n int); insert into ${name} select i, i from generate_series(1, 40) i`,
       )
       if (key !== '') await database.run(`alter table ${name} replica identity full`)
-      await bench.admin.createTopic(name, { partitions: 2, configs: { 'cleanup.policy': 'compact' } })
+      // A changed key moves its row to another partition, in which case the result depends on the lag of the sink.
+      await bench.admin.createTopic(name, {
+        partitions: /widened|extended/.test(name) ? 1 : 2,
+        configs: { 'cleanup.policy': 'compact' },
+      })
     }
     await database.run('create table keyless (n int); create schema copies')
     let worker = await bench.worker()
@@ -47,7 +56,8 @@ t.test(
       await worker.add(connector, { ...capture, ...renaming, 'status.update.interval.ms': '200', ...own })
       const copied = selected.filter((name) => name in tables && tables[name].hasSink !== false)
       await worker.add(`${connector}-copies`, {
-        ...sinkConfig(server.port, copied),
+        ...sinkConfig(server.port, [...copied, ...(connector === 'avro' ? [] : ['large'])]),
+        'pk.fields': 'id',
         'table.name.format': 'copies.${topic}',
         ...own,
       })
@@ -56,8 +66,9 @@ t.test(
       'shop.sql',
       names
         .map((name) => `create table ${name}_sum as select count(*) as n, sum(n) as total from table ${name};`)
-        .join('\n'),
+        .join('\n') + 'create table large as select id, n from table widened where n > 30',
     )
+    await bench.admin.createTopic('large', { partitions: 1, configs: { 'cleanup.policy': 'compact' } })
     const start = () => bench.start('stream', 'run', 'shop.sql')
     const rowsOf = async (query: string) =>
       JSON.stringify((await database.run(query).catch(() => ({ rows: 'none' }))).rows)
@@ -74,7 +85,11 @@ t.test(
         ]
         if (tables[name].hasSink !== false && own.replaceAll('"', '') !== copy.replaceAll('"', '')) found.push(name)
       }
-      return found
+      const [own, copy] = [
+        await rowsOf('select id::int from widened where n > 30 order by 1'),
+        await rowsOf('select id::int from copies.large order by 1'),
+      ]
+      return own === copy ? found : [...found, 'large']
     }
     const warnedTopics = async () => {
       const statuses = await Promise.all(names.map((name) => bench.samsa('stream', 'status', `${name}_sum`, '--json')))

@@ -16,7 +16,7 @@ export interface InputWarning {
 }
 
 /** The default name of a status topic, and the names in the common images of Kafka Connect. */
-const statusTopic = /connect.*status/i
+const statusTopic = /connect(?![a-z]).*status/i
 const pollMs: Millis = 3000
 /** The interval for finding the status topic of a worker that has started later. */
 const searchMs: Millis = 60_000
@@ -29,6 +29,7 @@ export class InputWarnings {
   readonly #positions = new Map<string, Offset>()
   /** The warnings by the key of their record. */
   readonly #warnings = new Map<string, readonly InputWarning[]>()
+  readonly #foreign = new Set<string>()
   #partitions: readonly NamedPartition[] = []
   #searchedAt = -Infinity
 
@@ -47,10 +48,15 @@ export class InputWarnings {
         statusTopic.test(name) ? partitions.map(({ partition }) => ({ topic: name, partition })) : [],
       )
     }
-    const ranges = await wholeRanges(cluster, this.#partitions, timeoutMs)
+    const partitions = this.#partitions.filter(({ topic }) => !this.#foreign.has(topic))
+    const ranges = await wholeRanges(cluster, partitions, timeoutMs)
     const visit = (batch: FetchedBatch): boolean => {
-      for (const record of decodeBatch(batch).records) this.#take(record)
-      return true
+      const { records, nextOffset } = decodeBatch(batch)
+      // The name may also be that of an application's topic, which can be large.
+      if (!records.every(({ key }) => String(key).startsWith('status-'))) this.#foreign.add(batch.topic)
+      for (const record of records) this.#take(record)
+      this.#positions.set(partitionKey(batch), nextOffset)
+      return !this.#foreign.has(batch.topic)
     }
     const scans = ranges.map((range) => ({
       ...range,
@@ -59,7 +65,6 @@ export class InputWarnings {
     }))
     const { error } = await inspectRanges(cluster, scans, timeoutMs)
     if (error !== undefined) throw error
-    for (const range of ranges) this.#positions.set(partitionKey(range), range.to)
     return [...this.#warnings.values()].flat()
   }
 

@@ -8,6 +8,8 @@ import type { CompiledQuery } from '../compiled-query.ts'
 import type { Row, SqlRecord } from '../../../sql/rows.ts'
 import { OutputHeaders, recordKeyOf } from './output-records.ts'
 import type { Group, Grouping, GroupInput } from '../grouping.ts'
+import { reporter } from '../../../sql/warnings.ts'
+import { movedHeader } from '../../../values/headers.ts'
 import { keyOf } from '../../../sql/comparison.ts'
 import { pack, unpack } from './stored-values.ts'
 import { serializeState } from '../../streams/core/state-format.ts'
@@ -43,8 +45,14 @@ function rowOf(compiled: CompiledQuery, record: SqlRecord): Row | undefined {
 /** Stores the keys of the selected rows, so that only those rows get a tombstone. */
 function projection(compiled: CompiledQuery): StepOf<'stateful'>['apply'] {
   const headers = new OutputHeaders(compiled)
+  const reportMove = reporter(
+    compiled.observations,
+    '{n} row{|s} moved to another partition or key, and the result can lack such rows. Once the query has caught up, run "samsa connect snapshot".',
+  )
   return (value, about, emit, store) => {
     const [record, key] = [value as SqlRecord, about.key ?? '']
+    // Another task writes the row now, and nothing orders its record after this tombstone.
+    if (record.value === null && movedHeader in record.headers) reportMove(null)
     const row = rowOf(compiled, record)
     const wasSelected = store.get(key) !== undefined
     if (wasSelected !== (row !== undefined)) store.set(key, row && true)

@@ -4,6 +4,7 @@
  */
 import { ownFields } from '../../../sql/paths.ts'
 import { callsIn, expressionsIn, type Query, sourcesOf, type Statement } from '../../../sql/syntax.ts'
+import { type Observations, reporter } from '../../../sql/warnings.ts'
 import { writerOf } from './dataflow.ts'
 
 /** Whether a tombstone stays a tombstone. A query that selects a built-in column such as _key can describe one. */
@@ -43,7 +44,7 @@ export function lossyStreamBefore(statement: Statement, all: readonly Statement[
 function remedyFor({ topic, query }: Statement): string {
   return query.joins.length > 0 || query.partitionBy !== undefined
     ? `Read "${topic}" without "table" if the input has only events. Otherwise, combine the tables when you query them.`
-    : `Write "create table ${topic} as select … from table ${query.source.topic}", and reset it.`
+    : `Write "create table ${topic} as select … from table ${query.source.topic}", compact its topic, and reset it.`
 }
 
 /** Returns the warning about a stream that `lossyStreamBefore` has found. */
@@ -52,13 +53,23 @@ export function lossyStreamText(stream: Statement, reader: Statement): string {
 }
 
 /** Returns the function that a stream calls for a tombstone, if a table depends on deletes that the stream drops. */
-export function deletionCheck(stream: Statement, all: readonly Statement[]): (() => never) | undefined {
+export function deletionCheck(
+  stream: Statement,
+  all: readonly Statement[],
+  observations: Observations,
+): (() => void) | undefined {
   const reader = all.find((other) => other.query.source.isTable && streamsBefore(other, all).includes(stream))
   // A query that tests the whole value has decided what a tombstone means.
   const handlesTombstones = expressionsIn([stream.query.where, stream.query.items]).some(
     (part) => part.kind === 'path' && String(part.parts.at(-1)).toLowerCase() === '_value',
   )
   if (reader === undefined || lossOf(stream) === undefined || handlesTombstones) return undefined
+  // A filter may never have passed the deleted row, in which case the table is still right.
+  const report = reporter(
+    observations,
+    `{n} delete{|s} did not pass "where", so the table "${reader.topic}" may keep deleted rows. ${remedyFor(stream)}`,
+  )
+  if (stream.query.where !== undefined) return () => void report(null)
   return () => {
     throw new Error(
       `The record deletes a row, but ${lossOf(stream)} keeps that delete from reaching the table "${reader.topic}". ${remedyFor(stream)}`,

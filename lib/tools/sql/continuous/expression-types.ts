@@ -55,6 +55,8 @@ export class ExpressionTypes {
     if (path === undefined) return undefined
     if (records.length > 0) return this.#ofField(path, records, value)
     const type = this.#received.size === 0 ? undefined : this.#received.get(nameOf(path))
+    // With the type of bits, the sink would spell the values in an existing text column differently.
+    if (typeof type === 'string' && type.startsWith('bits:')) return undefined
     // The group may still hold a value from before its field had this type.
     return typeof value === 'number' && type === 'bigint' ? undefined : type
   }

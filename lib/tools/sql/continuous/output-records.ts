@@ -4,7 +4,7 @@ import { isContainer, jsonOrText, jsonText, type Value } from '../../../values/v
 import { keyOf } from '../../../sql/comparison.ts'
 import { type DeclaredType, fieldTypes, formatTypes, memberType } from '../../../values/types.ts'
 import type { Row, SqlRecord } from '../../../sql/rows.ts'
-import { keyHeader, movedHeader, schemaHeaders, typeHeader } from '../../../values/headers.ts'
+import { keyHeader, schemaHeaders, typeHeader } from '../../../values/headers.ts'
 import { typeOfValue } from '../../../values/record-value.ts'
 import type { CompiledQuery, ResultRow } from '../compiled-query.ts'
 import { keyBytes } from '../../../common/key-text.ts'
@@ -88,9 +88,7 @@ export class OutputHeaders {
 
   /** Returns the headers of a row that keeps the key of its first record. Without a result, the row is deleted. */
   withCopiedKey(result: ResultRow | undefined, row: Row): Headers {
-    const record = row.records[0] as SqlRecord
-    const headers = this.#build(copiedKey(record), result, row)
-    return record.value === null && movedHeader in record.headers ? [...headers, [movedHeader, '']] : headers
+    return this.#build(copiedKey(row.records[0] as SqlRecord), result, row)
   }
 
   /** Returns the headers of a row whose key consists of the first of these values. */

@@ -158,7 +158,8 @@ function source(steps: QuerySteps, read: Source, side: Side, placement: Placemen
   const from =
     steps.all.find((step) => step.kind === 'stream' && step.topic === topic) ?? input(steps, read, side, placement)
   const watchChanges = changeWatcher(read, placement)
-  const checkDeletion = side === 0 ? deletionCheck(placement.statement, placement.all) : undefined
+  const checkDeletion =
+    side === 0 ? deletionCheck(placement.statement, placement.all, compiled.observations) : undefined
   let count = 0
   return steps.process(from, 'from', (value, about, emit) => {
     const { record, timed } = value as SourceValue

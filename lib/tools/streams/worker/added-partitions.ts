@@ -44,7 +44,7 @@ export function checkTables({ parts }: Plan, committed: readonly CommittedNotes[
     const now = tables.get(topic) ?? 0
     if (before > 0 && now > before)
       throw new ProgramError(
-        `Table "${topic}" now has ${now} partitions instead of ${before}, so the new and old rows of a key can be in different partitions. Copy the rows to a new topic, partitioned by key, and change the program to read that topic.`,
+        `Table "${topic}" now has ${now} partitions instead of ${before}, so the new and old rows of a key can be in different partitions. Copy the rows to a new topic, partitioned by key, and change the program to read that topic. For a captured table, reset the program, let it catch up, and run "samsa connect snapshot --replace".`,
       )
   }
 }

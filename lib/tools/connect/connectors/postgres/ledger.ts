@@ -60,8 +60,11 @@ export interface Replacement {
   readonly lsn: number
   /** The end offsets of the topic when the snapshot was scheduled. A key that is not written after them is stale. */
   readonly ends?: readonly number[]
-  /** Whether a row was deleted under an old key. Other readers than Samsa's then need the snapshot once more. */
-  readonly hasMovedRows?: boolean
+  /**
+   * Whether a key was deleted. A reader may identify a current row by the values of that old key, so the snapshot is
+   * then sent once more.
+   */
+  readonly hasDeletions?: boolean
 }
 
 /** The number of gaps that the status lists. Older ones are only counted, but all are in the log. */

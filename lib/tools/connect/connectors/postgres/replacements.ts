@@ -103,10 +103,10 @@ async function* deleteStaleKeys(
   if (problem !== undefined) ledger.addGap(removedRows(name, `${name} was not replaced, because ${problem}`))
   else
     for await (const deletions of context.topics.deletionsBefore(topic, ends)) {
-      if (deletions.some(({ isMoved }) => isMoved)) ledger.setReplacement(name, { ...replacement, hasMovedRows: true })
+      if (deletions.length > 0) ledger.setReplacement(name, { ...replacement, hasDeletions: true })
       yield deletions
     }
-  if (ledger.replacements.get(name)?.hasMovedRows === true)
-    for (const table of tablesOf(ledger, name)) repeatSnapshot(ledger, table, 'keys have moved')
+  if (ledger.replacements.get(name)?.hasDeletions === true)
+    for (const table of tablesOf(ledger, name)) repeatSnapshot(ledger, table, 'keys were deleted')
   ledger.setReplacement(name, undefined)
 }

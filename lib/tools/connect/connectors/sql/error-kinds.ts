@@ -90,6 +90,9 @@ export function classifyError(error: unknown): ErrorKind {
   if (typeof errno === 'number' && errno >= 1000) return mysql.get(errno) ?? (fatal === true ? 'pause' : undefined)
   // Close to a wraparound, PostgreSQL rejects all writes with the code of a value that is too large.
   if (routine === 'GetNewTransactionId' || routine === 'GetNewMultiXactId') return 'pause'
+  // The parsers of some types, such as tsvector and jsonpath, report an invalid value as a syntax error.
+  if (code === '42601' && /^(prssyntaxerror|gettoken_|makepol|parse_l|jsonpath_yyerror)/.test(String(routine)))
+    return 'record'
   return typeof code === 'string' ? postgres.find(([pattern]) => pattern.test(code))?.[1] : undefined
 }
 
