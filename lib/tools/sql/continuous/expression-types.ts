@@ -77,7 +77,8 @@ export class ExpressionTypes {
     const header = headers.length === 0 ? undefined : headers.find(([name]) => name === fieldsHeader)?.[1]?.toString()
     if (header === undefined || header === this.#lastHeader) return
     this.#lastHeader = header
-    for (const [name, type] of jsonOrText(header) as unknown as [string, DeclaredType][]) this.#received.set(name, type)
+    for (const [name, type] of jsonOrText(header) as readonly (readonly [string, string])[])
+      this.#received.set(name, type)
   }
 
   #ofField(path: Path, records: Row['records'], value?: Value): DeclaredType | undefined {
