@@ -33,13 +33,10 @@ export function describeGroupActivityApi(services: Services): ApiHandler {
         agoMs: Math.round(now - atMs),
       })
       const rejections = recentRejections(groupId, isOfGroup, services, context)
-      const isDenial = ({ reason }: Rejection): boolean => reason.endsWith('_AUTHORIZATION_FAILED')
       const seesUsers = authorize(context, 'describe', clusterResource)
-      const workers = services.clients.all().filter(({ shareGroups }) => shareGroups.includes(groupId))
-      const users = new Set(seesUsers ? [...members, ...workers].map(({ principal }) => principal) : [])
       return {
         errorCode: 0,
-        users: Array.from(users, (principal) => ({ principal })),
+        users: seesUsers ? usersOf(groupId, members, services) : [],
         members: members.map((member) => ({
           memberId: member.memberId,
           ...client(member, member.seenMs),
@@ -87,6 +84,13 @@ export function describeGroupActivityApi(services: Services): ApiHandler {
       refusals: [],
     }),
   })
+}
+
+const isDenial = ({ reason }: Rejection): boolean => reason.endsWith('_AUTHORIZATION_FAILED')
+
+function usersOf(groupId: string, members: KnownActivity['members'], { clients }: Services): { principal: string }[] {
+  const workers = clients.all().filter(({ shareGroups }) => shareGroups.includes(groupId))
+  return Array.from(new Set([...members, ...workers].map(({ principal }) => principal)), (principal) => ({ principal }))
 }
 
 /** Returns the rejections of a group's clients, and other rejections that name the group, most recent first. */
