@@ -80,7 +80,7 @@ export class CompiledQuery {
       throw new SqlError('"*" cannot be used in a grouped query: list the columns instead.', source)
     this.#columns = items.map(({ name, of }) => ({
       name,
-      of: of && (isGrouped ? compile : column)(of, this.#resultScope),
+      of: of && (isGrouped || query.isDistinct ? compile : column)(of, this.#resultScope),
     }))
     this.#having = having === undefined ? () => true : condition(withItems(having, items), this.#resultScope)
     if (query.emit === 'final' && this.grouping?.windows === undefined)

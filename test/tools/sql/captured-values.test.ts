@@ -127,6 +127,23 @@ t.test('keys and selected values keep their types through every kind of group', 
   t.equal(typesOf(run.read('changing').at(-1)).key.id, 'uuid')
 })
 
+t.test('an enum keeps its type through coalesce and case, but a UUID does not', async (t) => {
+  const columns = "coalesce(state, 'new') as a, case when id > 0 then state end as b, coalesce(owner, 'none') as c"
+  const { run } = start(`create table copied as select ${columns}, upper(state) as d from table rows;
+    create table grouped as select ${columns} from table rows group by 1, 2, 3`)
+  run.send('rows', { id: 1, state: 'paid' }, { key: '1', headers: typed({ state: 'enum', owner: 'uuid' }) })
+  for (const topic of ['copied', 'grouped']) {
+    const { a, b, c, d } = typesOf(run.read(topic)[0]).value
+    t.strictSame([a, b, c, d], ['enum', 'enum', undefined, undefined], topic)
+  }
+})
+
+t.test('an unavailable value is an operand of distinct', async (t) => {
+  const { results, warnings } = evaluate('select distinct length(text) as n from rows', { text: unavailableText })
+  t.strictSame(results, [{ n: null }])
+  assertMatch(t, warnings, [/^"text" is unavailable in 1 record/])
+})
+
 t.test('a sum of doubles stays a JSON number when its field gains a decimal type', async (t) => {
   const run = trial(sql('create table out as select sum(x) as total, avg(x) as mean from rows'))
   for (const x of ['0.10', '0.20']) run.send('rows', { x })

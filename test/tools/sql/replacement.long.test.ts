@@ -21,6 +21,8 @@ const tables = {
       'alter table widened alter id type bigint; delete from widened where id = 1; update widened set n = 0 where id > 35',
     converter: avro,
   },
+  // The second connector also sends truncate events.
+  announced: { change: 'truncate announced; insert into announced values (1, 1)', converter: avro },
   renamed: { change: 'alter table renamed rename id to number', hasSink: false },
   spread: { change: 'update spread set n = n + 1 where id < 20', partitions: 5 },
   extended: { change: 'alter table extended drop constraint extended_pkey, add primary key (id, n)' },
@@ -53,7 +55,8 @@ t.test(
     for (const [connector, own] of Object.entries(converters)) {
       const selected = [...names, 'keyless'].filter((name) => connectorOf(name) === connector)
       const capture = captureConfig(server.port, connector, selected.map((name) => `public.${name}`).join())
-      await worker.add(connector, { ...capture, ...renaming, 'status.update.interval.ms': '200', ...own })
+      const options = { 'status.update.interval.ms': '200', 'skipped.operations': connector === 'avro' ? 'none' : 't' }
+      await worker.add(connector, { ...capture, ...renaming, ...options, ...own })
       const copied = selected.filter((name) => name in tables && tables[name].hasSink !== false)
       await worker.add(`${connector}-copies`, {
         ...sinkConfig(server.port, [...copied, ...(connector === 'avro' ? [] : ['large'])]),

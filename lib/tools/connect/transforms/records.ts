@@ -123,7 +123,7 @@ const extractNewRecordState = defineTransform(
       if (!isFields(event) || !('op' in event) || !('after' in event || 'before' in event)) return record
       if (event['op'] === 't')
         return void warn(
-          `ExtractNewRecordState drops the truncate event of ${record.topic}, so copies keep their rows until "samsa connect snapshot --replace"`,
+          `ExtractNewRecordState drops the truncate event of ${record.topic}, so copies keep their rows unless the table was replaced afterwards`,
         )
       const isDeleted = event['op'] === 'd'
       if (isDeleted && !rewrites && !nullsDeletions) return undefined

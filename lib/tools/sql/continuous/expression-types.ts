@@ -4,7 +4,7 @@ import { typeOfPath } from '../../../sql/field-uses.ts'
 import type { Row, SqlRecord } from '../../../sql/rows.ts'
 import { type Expression, type Query, sourcesOf } from '../../../sql/syntax.ts'
 import { ExactNumber } from '../../../values/numbers.ts'
-import type { DeclaredType } from '../../../values/types.ts'
+import { type DeclaredType, isTextType } from '../../../values/types.ts'
 import { isContainer, jsonOrText, longNumbers, type Value } from '../../../values/value.ts'
 import type { About } from '../../streams/core/graph.ts'
 
@@ -25,6 +25,16 @@ function originOf(expression: Expression | undefined): Path | undefined {
   return expression?.kind === 'call' && selecting.has(expression.name) ? originOf(expression.args[0]) : undefined
 }
 
+/** Returns all fields whose value an expression may return unchanged. */
+function possibleOrigins(expression: Expression | undefined): readonly Path[] {
+  if (expression?.kind === 'path') return [expression]
+  if (expression?.kind === 'case')
+    return [...expression.branches.map(({ then }) => then), expression.otherwise].flatMap(possibleOrigins)
+  if (expression?.kind !== 'call') return []
+  if (expression.name === 'coalesce') return expression.args.flatMap(possibleOrigins)
+  return selecting.has(expression.name) ? possibleOrigins(expression.args[0]) : []
+}
+
 function readMember(value: Value, parts: Path['parts']): Value {
   let member = value
   for (const part of parts) member = isContainer(member) ? ((member as Record<string, Value>)[part] ?? null) : null
@@ -36,7 +46,7 @@ const nameOf = ({ parts }: Path): string => parts.join('.')
 /** The types of one query. A group has no records, so it gets the types that its latest input has carried. */
 export class ExpressionTypes {
   readonly #sources: readonly string[]
-  /** The fields that a grouped query returns unchanged. */
+  /** The fields that a grouped query may return unchanged. */
   readonly #origins: readonly Path[]
   /** Whether the long runs of digits in a field are JSON numbers. The first one decides, as it does in the sink. */
   readonly #isNumber = new Map<string, boolean>()
@@ -46,13 +56,20 @@ export class ExpressionTypes {
 
   constructor(query: Query) {
     this.#sources = sourcesOf(query).map(({ name }) => name)
-    this.#origins = [...query.items.map(({ of }) => of), ...query.groupBy].flatMap((part) => originOf(part) ?? [])
+    this.#origins = [...query.items.map(({ of }) => of), ...query.groupBy].flatMap(possibleOrigins)
   }
 
   /** Returns the type of an expression's value in a row or a group. */
-  of(expression: Expression, value: Value, { records }: Row): DeclaredType | undefined {
+  of(expression: Expression, value: Value, row: Row): DeclaredType | undefined {
     const path = originOf(expression)
-    if (path === undefined) return undefined
+    // The result of "coalesce" or "case" may come from another operand, so it keeps only a type that any text can have.
+    if (path === undefined)
+      return typeof value === 'string'
+        ? possibleOrigins(expression)
+            .map((origin) => this.of(origin, null, row))
+            .find(isTextType)
+        : undefined
+    const { records } = row
     if (records.length > 0) return this.#ofField(path, records, value)
     const type = this.#received.size === 0 ? undefined : this.#received.get(nameOf(path))
     // With the type of bits, the sink would spell the values in an existing text column differently.

@@ -214,9 +214,11 @@ export class Follower {
     if (known?.name !== undefined && known.name !== route?.name) this.#miss(known, known.name, 'd')
     if (route === undefined) return
     const isPart = route.name !== dotted(route.relation)
-    if (!isPart && !context.config['skipped.operations'].includes('t'))
-      return void this.#events.push(route.events.truncation(this.#origin, context.clock.now()))
-    const reason = isPart ? `in ${route.name}` : 'because skipped.operations=t suppresses the event'
+    const hasEvent = !isPart && !context.config['skipped.operations'].includes('t')
+    if (hasEvent) this.#events.push(route.events.truncation(this.#origin, context.clock.now()))
+    // The event deletes no key, so a compacted topic and the queries over it still have the rows.
+    const withoutEvent = isPart ? `in ${route.name}` : 'because skipped.operations=t suppresses the event'
+    const reason = hasEvent ? 'unless they apply the truncate event' : withoutEvent
     const text = `${quoted(route.relation)} was truncated, but downstream copies keep its rows ${reason}`
     ledger.addGap({ name: route.name, kind: 'surplus', text })
   }
