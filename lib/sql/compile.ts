@@ -12,7 +12,7 @@ import { functionAlternative } from './unsupported.ts'
 import { CalendarDate } from '../values/times.ts'
 import { textOf, timeOf } from './values.ts'
 import type { Value } from '../values/value.ts'
-import { conversions, reporter, textOrderCheck } from './warnings.ts'
+import { conversions, remoteTimeCheck, reporter, textOrderCheck } from './warnings.ts'
 
 /** Compiles an expression. Throws SqlError if it is invalid in this scope. */
 export function compile(expression: Expression, scope: Scope): Compute {
@@ -46,7 +46,7 @@ export function compile(expression: Expression, scope: Scope): Compute {
     case 'binary':
       return binary(expression, scope)
     case 'isNull': {
-      const of = inner(expression.of)
+      const of = compileCopy(expression.of, scope)
       return (row) => (of(row) === null) !== expression.isNot
     }
     case 'like':
@@ -62,6 +62,11 @@ export function compile(expression: Expression, scope: Scope): Compute {
     case 'call':
       return call(expression, scope)
   }
+}
+
+/** Compiles an expression whose value is only passed on or tested for null. Throws SqlError. */
+export function compileCopy(expression: Expression, scope: Scope): Compute {
+  return compile(expression, expression.kind === 'path' ? { ...scope, isCopied: true } : scope)
 }
 
 /** Rejects a string that is compared with a time but is not one. `_time > '05:10'` would silently match nothing. */
@@ -98,9 +103,10 @@ function comparer(subject: string, { observations, nowMs }: Scope): (left: Value
     observations,
     `${subject} could not compare {n} pair{|s} of values of different types, such as {value}.`,
   )
-  const check = /^"([<>]=?|between)"$/.test(subject) ? textOrderCheck(observations, subject) : undefined
+  const isOrder = /^"([<>]=?|between)"$/.test(subject)
+  const check = (isOrder ? textOrderCheck : remoteTimeCheck)(observations, subject)
   return (left, right) => {
-    check?.(left, right)
+    check(left, right)
     return left === null || right === null ? null : (compare(left, right, nowMs) ?? report([left, right]))
   }
 }

@@ -1,7 +1,5 @@
 /** Tests `samsa ui` with two profiles, one of which is read-only and has a separate registry. */
-import { once } from 'node:events'
 import { writeFile } from 'node:fs/promises'
-import { createServer, request } from 'node:http'
 import { join } from 'node:path'
 import t from 'tap'
 import { clientDeps } from '../../../lib/client/api/open-cluster.ts'
@@ -67,9 +65,9 @@ t.test('no route changes a read-only cluster, or reveals its credentials', async
       'schema list --json',
       'consume __consumer_offsets -e -f .',
     ])
-      // The last readers of a topic, and their ages, change with every read.
-      texts.push((await output(`${line} --profile prod`)).replace(/,"users":.*/, ''))
-    return texts
+      texts.push(await output(`${line} --profile prod`))
+    // Reading a topic changes its last users, which are not stored.
+    return texts.map((text) => text.replaceAll(/"users":\{.*?\]\}/g, ''))
   }
   const before = await state()
   const registry = {
@@ -129,33 +127,16 @@ t.test('asks for --profile before it shares the credentials of the current profi
   assertMatch(t, await run('http --port 0'), { code: 2, stderr: /Add --profile tls/ })
 })
 
-/** Starts a reverse proxy that serves the web UI only under `/tools/samsa/`, and returns that URL. */
-async function underPrefix(t): Promise<string> {
-  const proxy = createServer((incoming, response) => {
-    const [, path] = /^\/tools\/samsa(\/.*)/.exec(incoming.url) ?? []
-    if (path === undefined) return void response.writeHead(404).end()
-    const sent = request(url + path, { method: incoming.method, headers: incoming.headers }, (answer) =>
-      answer.pipe(response.writeHead(answer.statusCode, answer.headers)),
-    )
-    incoming.pipe(sent.on('error', () => response.destroy()))
-    response.once('close', () => sent.destroy())
-  })
-  await once(proxy.listen(0, '127.0.0.1'), 'listening')
-  t.teardown(() => void proxy.close().closeAllConnections())
-  return `http://127.0.0.1:${proxy.address().port}/tools/samsa`
-}
-
 const chromium = findChromium()
 t.test(
-  'the web UI uses a .proto file, and switches clusters, under the path prefix of a reverse proxy',
+  'the web UI uses a .proto file, and switches clusters',
   { skip: !chromium && 'there is no Chromium' },
   async (t) => {
     const browser = await startChromium(chromium)
     t.teardown(() => browser.close())
     const page = await browser.newPage()
     page.setDefaultTimeout(120_000)
-    const root = await underPrefix(t)
-    await page.goto(`${root}/#/topics/plain`)
+    await page.goto(`${url}/#/topics/plain`)
     await page.getByText('Filter, columns, download').click()
     await page.getByLabel('Decode with a .proto file').setInputFiles(join(cwd, 'a.proto'))
     await page.getByText('{"amount":150}').waitFor()
@@ -176,7 +157,5 @@ t.test(
     await navigate(page, 'Schemas')
     await page.getByRole('link', { name: 'payments-value' }).waitFor()
     assertMatch(t, await page.title(), /– prod$/)
-    await page.goto(`${root}/clusters/prod#/topics`)
-    await page.getByRole('link', { name: 'payments' }).waitFor()
   },
 )

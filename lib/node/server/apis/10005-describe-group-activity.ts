@@ -33,10 +33,10 @@ export function describeGroupActivityApi(services: Services): ApiHandler {
         agoMs: Math.round(now - atMs),
       })
       const rejections = recentRejections(groupId, isOfGroup, services, context)
-      const isDenial = ({ reason }: Rejection): boolean => reason.endsWith('_AUTHORIZATION_FAILED')
       const seesUsers = authorize(context, 'describe', clusterResource)
       return {
         errorCode: 0,
+        users: seesUsers ? usersOf(groupId, members, services) : [],
         members: members.map((member) => ({
           memberId: member.memberId,
           ...client(member, member.seenMs),
@@ -86,6 +86,13 @@ export function describeGroupActivityApi(services: Services): ApiHandler {
   })
 }
 
+const isDenial = ({ reason }: Rejection): boolean => reason.endsWith('_AUTHORIZATION_FAILED')
+
+function usersOf(groupId: string, members: KnownActivity['members'], { clients }: Services): { principal: string }[] {
+  const workers = clients.all().filter(({ shareGroups }) => shareGroups.includes(groupId))
+  return Array.from(new Set([...members, ...workers].map(({ principal }) => principal)), (principal) => ({ principal }))
+}
+
 /** Returns the rejections of a group's clients, and other rejections that name the group, most recent first. */
 function recentRejections(
   groupId: string,
@@ -95,10 +102,15 @@ function recentRejections(
 ): readonly ClientRejection[] {
   const isAboutGroup = ({ resourceType, resourceName }: Pick<Rejection, 'resourceType' | 'resourceName'>): boolean =>
     resourceType === 'group' && resourceName === groupId
-  return services.clients
-    .all()
+  const entries = services.clients.all()
+  const own = new Set(entries.filter((entry) => isOfGroup(entry) || entry.shareGroups.includes(groupId)))
+  // A connection that fails before its first request, as in a TLS handshake, has only its address.
+  const hosts = new Set(authorize(context, 'describe', clusterResource) ? Array.from(own, ({ host }) => host) : [])
+  return entries
     .flatMap((entry) => {
-      if (isOfGroup(entry) || entry.shareGroups.includes(groupId)) return rejectionsOf(entry, services, context)
+      if (own.has(entry)) return rejectionsOf(entry, services, context)
+      if (entry.clientId === '' && hosts.has(entry.host))
+        return rejectionsOf(entry, services, context).filter((one) => one.api === '' || isAboutGroup(one))
       return entry.rejections.some(isAboutGroup) ? rejectionsOf(entry, services, context).filter(isAboutGroup) : []
     })
     .filter(({ agoMs }) => agoMs < recentMs)

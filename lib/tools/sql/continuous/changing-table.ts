@@ -1,12 +1,15 @@
 /** The steps of `create table … from table`, in which an update or a delete retracts the row's earlier effect. */
 import type { Step, StepOf } from '../../streams/core/graph.ts'
 import type { Value } from '../../../values/value.ts'
-import { noHeaders, type QuerySteps } from './query-steps.ts'
+import { noHeaders } from './expression-types.ts'
+import type { QuerySteps } from './query-steps.ts'
 import { meaningOf } from '../../../sql/syntax.ts'
 import type { CompiledQuery } from '../compiled-query.ts'
 import type { Row, SqlRecord } from '../../../sql/rows.ts'
 import { OutputHeaders, recordKeyOf } from './output-records.ts'
 import type { Group, Grouping, GroupInput } from '../grouping.ts'
+import { reporter } from '../../../sql/warnings.ts'
+import { movedHeader } from '../../../values/headers.ts'
 import { keyOf } from '../../../sql/comparison.ts'
 import { pack, unpack } from './stored-values.ts'
 import { serializeState } from '../../streams/core/state-format.ts'
@@ -28,8 +31,8 @@ export function changingTable(steps: QuerySteps, records: Step): Step {
     steps.add({ kind: 'stateful', name, from: [from], signature, apply })
   const { grouping } = compiled
   if (grouping === undefined) return stateful('rows', records, projection(compiled))
-  const changes = stateful('rows', records, contributions(compiled, grouping))
-  return stateful('groups', steps.repartitioned(changes, 'groups'), aggregation(compiled, grouping))
+  const changes = stateful('rows', records, contributions(steps, grouping))
+  return stateful('groups', steps.repartitioned(changes, 'groups'), aggregation(steps, grouping))
 }
 
 /** Returns a record's row, or undefined if the record is a tombstone or does not satisfy `where`. */
@@ -42,8 +45,14 @@ function rowOf(compiled: CompiledQuery, record: SqlRecord): Row | undefined {
 /** Stores the keys of the selected rows, so that only those rows get a tombstone. */
 function projection(compiled: CompiledQuery): StepOf<'stateful'>['apply'] {
   const headers = new OutputHeaders(compiled)
+  const reportMove = reporter(
+    compiled.observations,
+    '{n} row{|s} moved to another partition or key, and the result can lack such rows. Once the query has caught up, run "samsa connect snapshot".',
+  )
   return (value, about, emit, store) => {
     const [record, key] = [value as SqlRecord, about.key ?? '']
+    // Another task writes the row now, and nothing orders its record after this tombstone.
+    if (record.value === null && movedHeader in record.headers) reportMove(null)
     const row = rowOf(compiled, record)
     const wasSelected = store.get(key) !== undefined
     if (wasSelected !== (row !== undefined)) store.set(key, row && true)
@@ -54,14 +63,15 @@ function projection(compiled: CompiledQuery): StepOf<'stateful'>['apply'] {
 }
 
 /** Stores what each row contributes to its group, and emits a `Change` for each group that a record affects. */
-function contributions(compiled: CompiledQuery, grouping: Grouping): StepOf<'stateful'>['apply'] {
+function contributions({ compiled, types }: QuerySteps, grouping: Grouping): StepOf<'stateful'>['apply'] {
   const groupOf = (packed: unknown): string | undefined =>
     packed === undefined ? undefined : keyOf(unpack(grouping.keysOf(packed as Group)) as Value)
   return (record, about, emit, store) => {
     const row = rowOf(compiled, record as SqlRecord)
     const [before, now] = [store.get(about.key ?? ''), row && pack(grouping.inputOf(row).slice(0, -1))]
     const [from, to] = [groupOf(before), groupOf(now)]
-    const send = (key: string, change: Change): void => emit(change, { ...about, key, headers: noHeaders })
+    const headers = row === undefined ? noHeaders : types.headersFor(row)
+    const send = (key: string, change: Change): void => emit(change, { ...about, key, headers })
     // A total has a row even if no record satisfies `where`.
     if (grouping.isTotal && store.get('', 1) === undefined) {
       store.set('', true, 1)
@@ -74,11 +84,12 @@ function contributions(compiled: CompiledQuery, grouping: Grouping): StepOf<'sta
   }
 }
 
-function aggregation(compiled: CompiledQuery, grouping: Grouping): StepOf<'stateful'>['apply'] {
-  const headers = new OutputHeaders(compiled)
+function aggregation({ compiled, types }: QuerySteps, grouping: Grouping): StepOf<'stateful'>['apply'] {
+  const headers = new OutputHeaders(compiled, types)
   const calls = grouping.calls.map(({ name }) => retractables[name] as Retractable)
   return (change, about, emit, store) => {
     const groupKey = about.key ?? ''
+    types.receive(about)
     const [removed, added] = unpack(change) as readonly [GroupInput | null, GroupInput | null]
     const stored = unpack(store.get(groupKey)) as StoredGroup | undefined
     const [keys, earlierSize, earlier, wasWritten] = stored ?? [grouping.keysOf(added ?? []), 0, [], false]

@@ -2,7 +2,8 @@
 import { unreachable } from '../../../common/assert.ts'
 import { aggregateStep, statefulStep } from './aggregate.ts'
 import { ownDelay, resultHorizon } from './delays.ts'
-import { deadLetter, RecordError } from './failures.ts'
+import { deadLetter, RecordError, SkipError } from './failures.ts'
+import { noteTypedFields } from './forwarded-types.ts'
 import type { Step } from './graph.ts'
 import { type DecodedRecord, InputQueue } from './input-queue.ts'
 import { keyText } from '../../../common/key-text.ts'
@@ -43,7 +44,7 @@ import { type Lateness, type Problem, type Warning, WarningLog } from './warning
 import { windowStep } from './windows.ts'
 import { FutureTimes } from './future-times.ts'
 import { storedRow } from './rows-ahead.ts'
-import { afterEncoding } from '../../../values/headers.ts'
+import { afterEncoding, movedHeader } from '../../../values/headers.ts'
 
 /** How far the records of a step lag the task's time. See delays.ts. */
 interface Lag {
@@ -265,6 +266,7 @@ export class SubtopologyTask implements Task, OperatorHost {
     else
       this.attempt(record.value, about, () => {
         if (step.kind === 'table') requiredKey(about)
+        if (about.headers.length > 0) noteTypedFields(about.headers, value)
         this.#receivers.get(step)?.(value, decodedContext(input, about), before)
       })
     return true
@@ -414,6 +416,7 @@ export class SubtopologyTask implements Task, OperatorHost {
   }
 
   #handleFailure(value: StateValue | null, about: Context, cause: unknown): void {
+    if (cause instanceof SkipError) return this.#countFailure(cause.problem, about)
     if (this.#errorTopic === undefined) throw new RecordError(about, cause)
     try {
       const time = this.#future.errorFor(about.time) === undefined ? about.time : Math.floor(this.#future.receivedAt)
@@ -448,8 +451,9 @@ function decodedContext({ hasSchemas }: Input, about: Context): Context {
     : about
 }
 
+/** A row that has only moved in the input may be gone from an output, for example behind a filter. */
 function userHeaders({ headers }: InputRecord): Context['headers'] {
-  return headers.flatMap(({ key, value }) => (key === timeHeader ? [] : [[key, value] as const]))
+  return headers.flatMap(({ key, value }) => (key === timeHeader || key === movedHeader ? [] : [[key, value] as const]))
 }
 
 /** Returns how far a step's time may lag the task's time. */
