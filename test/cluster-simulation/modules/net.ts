@@ -1,12 +1,12 @@
 /** Replaces node:net with sockets on the simulated network. */
 import { EventEmitter } from 'node:events'
-import { type AddressInfo, isIP, type OnReadOpts, SocketAddress } from 'node:net'
+import { type AddressInfo, BlockList, isIP, type OnReadOpts, SocketAddress } from 'node:net'
 import { Duplex } from 'node:stream'
 import { Way } from '../world/network.ts'
 import type { Machine, Process } from '../world/process.ts'
 import { currentWorld } from '../world/world.ts'
 
-export { isIP, SocketAddress }
+export { BlockList, isIP, SocketAddress }
 
 const localAddress = '127.0.0.1'
 
