@@ -68,6 +68,8 @@ export interface ClientActivity {
   readonly refusals: readonly DeniedRequest[]
   /** The requests that were rejected for other reasons than ACLs, most recent first. */
   readonly rejections?: readonly ClientRejection[]
+  /** Set if the nodes are too old to report the members' users, so that a denial may be that of another user. */
+  readonly lacksUsers?: true
 }
 
 const maxWaitMs: Millis = 2000
@@ -122,6 +124,7 @@ export async function clientActivity(
     rejections: mergeRejections(
       responses.flatMap(({ rejections }) => rejections.filter((one) => one.api === '' || mayBeMember(one))),
     ),
+    ...(members.length > 0 && users.size === 0 && { lacksUsers: true }),
   }
 }
 

@@ -101,9 +101,10 @@ function deniedWorkers({ at, lag, known }: ObservedGroup): ClusterVerdict | unde
   const affected = lag.partitions.filter(
     ({ topic }) => refusal.resourceType !== 'topic' || topic === refusal.resourceName,
   )
+  // Another user's denials may repeat forever, so without the users it is enough that the workers still fetch.
+  const since = Math.min(refusal.at + pendingFetchMs, known.clients?.lacksUsers ? at - pendingFetchMs : Infinity)
   const hasRecovered = affected.some(
-    ({ activity }) =>
-      activity && activity.fetchedAgoMs >= 0 && at - activity.fetchedAgoMs > refusal.at + pendingFetchMs,
+    ({ activity }) => activity && activity.fetchedAgoMs >= 0 && at - activity.fetchedAgoMs > since,
   )
   const verdict = hasRecovered ? undefined : refusalVerdict(`A client of ${lag.group.groupId}`, at, refusal)
   return verdict && { ...verdict, explains: affected }

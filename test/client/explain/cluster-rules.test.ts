@@ -201,6 +201,15 @@ for (const reason of Object.keys(rejectionReasons))
     t.strictSame(faults, [])
   })
 
+t.test('on nodes that do not report users, a denial blocks only a share group that has stopped fetching', async (t) => {
+  const faults = Object.entries({ working: {}, stalled: { cause: 'not allowed' } }).flatMap(([state, expected]) => {
+    const denial = rejectionOf('TOPIC_AUTHORIZATION_FAILED', 'share', stalledMs, 500)
+    const observed = withRejection(observe('share', state), denial)
+    return faultsOf(state, withKnown(observed, { clients: { ...observed.known.clients, lacksUsers: true } }), expected)
+  })
+  t.strictSame(faults, [])
+})
+
 t.test('a group without members and committed offsets has the partitions of its history', async (t) => {
   const observed = withPartitions(observe('classic', 'abandoned'), { committed: null, commits: [] })
   const lag = withPartitionsOf(observed.evidence, { ...observed.lag, partitions: [] })
