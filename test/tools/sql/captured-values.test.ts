@@ -144,6 +144,19 @@ t.test('an unavailable value is an operand of distinct', async (t) => {
   assertMatch(t, warnings, [/^"text" is unavailable in 1 record/])
 })
 
+t.test('a stream passes on the mark of a moved row, and a table that drops the mark warns', async (t) => {
+  const readers = {
+    stream: start('create stream out as select * from rows'),
+    table: start('create table out as select x from table rows where x > 0'),
+  }
+  for (const [name, { run, warnings }] of Object.entries(readers)) {
+    run.send('rows', Buffer.from('{"x":1}'), { key: '1' })
+    run.send('rows', null, { key: '1', headers: { '__samsa.moved': '' } })
+    const isMarked = '__samsa.moved' in run.read('out').at(-1).headers
+    t.strictSame([isMarked, warnings.length], name === 'table' ? [false, 1] : [true, 0], name)
+  }
+})
+
 t.test('a sum of doubles stays a JSON number when its field gains a decimal type', async (t) => {
   const run = trial(sql('create table out as select sum(x) as total, avg(x) as mean from rows'))
   for (const x of ['0.10', '0.20']) run.send('rows', { x })

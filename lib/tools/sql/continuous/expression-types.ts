@@ -32,7 +32,7 @@ function possibleOrigins(expression: Expression | undefined): readonly Path[] {
     return [...expression.branches.map(({ then }) => then), expression.otherwise].flatMap(possibleOrigins)
   if (expression?.kind !== 'call') return []
   if (expression.name === 'coalesce') return expression.args.flatMap(possibleOrigins)
-  return selecting.has(expression.name) ? possibleOrigins(expression.args[0]) : []
+  return selecting.has(expression.name) || expression.name === 'nullif' ? possibleOrigins(expression.args[0]) : []
 }
 
 function readMember(value: Value, parts: Path['parts']): Value {

@@ -1,5 +1,6 @@
 /** Compiles the statements of a `.sql` file to stream programs. */
 import { defaultGraceMs, type Graph, type Step, type StepOf } from '../../streams/core/graph.ts'
+import { movedHeader } from '../../../values/headers.ts'
 import type { InputRecord } from '../../streams/core/types.ts'
 import type { Side } from '../join-condition.ts'
 import { type Compute, type Row, type SqlRecord, storedKeyOf } from '../../../sql/rows.ts'
@@ -117,7 +118,10 @@ function results(steps: QuerySteps, partitionKey: Compute | undefined, placement
     if (partitionKey === undefined) {
       const key = storedKeyOf(record)
       const result = passesTombstones && record.value === null && key !== null ? undefined : compiled.resultOf(row)
-      return emit(result, { ...about, key, headers: headers.withCopiedKey(result, row) })
+      const own = headers.withCopiedKey(result, row)
+      // Without the mark, a sink would delete a row that another partition has already delivered.
+      const isMoved = record.value === null && movedHeader in record.headers
+      return emit(result, { ...about, key, headers: isMoved ? [...own, [movedHeader, '']] : own })
     }
     const [key, result] = [partitionKey(row), compiled.resultOf(row)]
     emit(result, {

@@ -44,7 +44,7 @@ import { type Lateness, type Problem, type Warning, WarningLog } from './warning
 import { windowStep } from './windows.ts'
 import { FutureTimes } from './future-times.ts'
 import { storedRow } from './rows-ahead.ts'
-import { afterEncoding, movedHeader } from '../../../values/headers.ts'
+import { afterEncoding } from '../../../values/headers.ts'
 
 /** How far the records of a step lag the task's time. See delays.ts. */
 interface Lag {
@@ -451,9 +451,8 @@ function decodedContext({ hasSchemas }: Input, about: Context): Context {
     : about
 }
 
-/** A row that has only moved in the input may be gone from an output, for example behind a filter. */
 function userHeaders({ headers }: InputRecord): Context['headers'] {
-  return headers.flatMap(({ key, value }) => (key === timeHeader || key === movedHeader ? [] : [[key, value] as const]))
+  return headers.flatMap(({ key, value }) => (key === timeHeader ? [] : [[key, value] as const]))
 }
 
 /** Returns how far a step's time may lag the task's time. */

@@ -152,7 +152,7 @@ class StepWriter {
 
 function unknownError(cause: Error, { record: { topic, partition, offset }, table }: Step): Error {
   return new Error(
-    `Cannot write ${topic}/${partition}/${offset} to ${table.name}: ${cause.message}\nThe database does not report invalid data, so the record is not skipped. To pass it, stop the connector, and move the offset of its consumer group.`,
+    `Cannot write ${topic}/${partition}/${offset} to ${table.name}: ${cause.message}\nThe database does not report invalid data, so the record is not skipped. Moving the connector's offset past it would also skip the earlier records of its batch, which were rolled back.`,
     { cause },
   )
 }
