@@ -132,7 +132,10 @@ ${firstProgram('docs/test/temporary-clusters.md', '## Inject faults')}`,
   'docs/operate/clients.md': {
     before: ['samsa up --nodes 1', 'samsa topic create orders'],
     instead: { 'samsa topic list --unused 7d': 'samsa topic list --unused 1ms' },
-    omitted: { 'samsa topic delete --dry-run': 'test/tools/cli/clients/rejections.long.test.ts' },
+    omitted: {
+      'samsa topic delete --dry-run': 'test/tools/cli/clients/rejections.long.test.ts',
+      'samsa explain group': 'test/tools/cli/explain/cluster-problems.long.test.ts',
+    },
   },
   'docs/operate/explain.md': {
     before: ['samsa up', 'samsa topic create orders'],

@@ -91,7 +91,7 @@ t.test('a group resumes from its committed offsets, and its lag is shown', async
     await output('group lag g'),
     /^g {2}consumer group, Empty, 0 members.* lag 0\nTOPIC +PARTITION +COMMITTED +END +LAG/,
   )
-  assertMatch(t, await output('topic describe t --sizes'), /SIZES\n[^]*\d B, [^]* in 12 replicas\n$/)
+  assertMatch(t, await output('topic describe t --sizes'), /SIZES\n[^]*\d B, [^]* in 12 replicas\nlast writers: /)
   t.strictSame(
     sorted(linesOf(await output('consume t --group old --group-protocol classic --exit-at-end'))),
     range(0, 400),
