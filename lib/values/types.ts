@@ -39,7 +39,7 @@ export const logicalTypeNames: ReadonlyMap<string, string> = new Map([
 /** The types of a database that records hold as text, although their values do not compare as text does. */
 export const textTypes = ['enum', 'char', 'interval', 'opaque'] as const
 
-/** One of `textTypes`. `opaque` stands for all types without a name of their own, such as `inet` or `citext`. */
+/** One of `textTypes`. `opaque` stands for all types without a dedicated name, such as `inet` or `citext`. */
 export type TextType = (typeof textTypes)[number]
 
 export function isTextType(type: unknown): type is TextType {

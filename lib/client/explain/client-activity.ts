@@ -68,7 +68,7 @@ export interface ClientActivity {
   readonly refusals: readonly DeniedRequest[]
   /** The requests that were rejected for other reasons than ACLs, most recent first. */
   readonly rejections?: readonly ClientRejection[]
-  /** Set if the nodes are too old to report the members' users, so that a denial may be that of another user. */
+  /** Set if the nodes are too old to report the members' users, so that a denial may concern another user. */
   readonly lacksUsers?: true
 }
 

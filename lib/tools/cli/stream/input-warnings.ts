@@ -52,7 +52,7 @@ export class InputWarnings {
     const ranges = await wholeRanges(cluster, partitions, timeoutMs)
     const visit = (batch: FetchedBatch): boolean => {
       const { records, nextOffset } = decodeBatch(batch)
-      // The name may also be that of an application's topic, which can be large.
+      // An application's topic may have such a name too, and it can be large.
       if (!records.every(({ key }) => String(key).startsWith('status-'))) this.#foreign.add(batch.topic)
       for (const record of records) this.#take(record)
       this.#positions.set(partitionKey(batch), nextOffset)
