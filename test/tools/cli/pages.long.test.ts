@@ -36,6 +36,7 @@ const pages: Readonly<Record<string, PageRun>> = {
     before: ['samsa up', 'samsa topic create orders'],
     instead: { 'samsa cluster safe-to-stop ID --wait': 'samsa cluster safe-to-stop 2 --wait' },
   },
+  'docs/reference/older-releases.md': { before: ['samsa up', 'samsa topic create orders'] },
   'docs/test/temporary-clusters.md': {
     files: {
       'package.json': '{ "scripts": { "test": "samsa topic list" } }',
@@ -78,6 +79,7 @@ ${firstProgram('docs/test/temporary-clusters.md', '## Inject faults')}`,
       'samsa quorum describe --bootstrap HOST:9092': `samsa quorum describe --bootstrap ${addresses}`,
       'samsa quorum add-voter ID@HOST:PORT:DIRECTORY': 'samsa quorum add-voter 2',
       'samsa quorum remove-voter ID': 'samsa quorum remove-voter 2',
+      'samsa wait healthy --timeout 1h --bootstrap HOST:9092': `samsa wait healthy --bootstrap ${addresses}`,
       'samsa status --bootstrap HOST:9092': `samsa status --bootstrap ${addresses}`,
       'samsa cluster maintenance enable ID': 'samsa cluster maintenance enable 2',
       'samsa cluster maintenance disable ID': 'samsa cluster maintenance disable 2',
