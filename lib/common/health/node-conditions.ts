@@ -7,7 +7,7 @@ import type { NodeId } from '../ids.ts'
 import { plural } from '../quantities.ts'
 import type { HealthFacts, NodeFacts } from './facts.ts'
 
-/** The states of a node, from worst to best. docs/operate/monitoring.md defines them. */
+/** The states of a node, from worst to best. docs/reference/health.md defines them. */
 export const nodeStates = [
   'dead',
   'unresponsive',

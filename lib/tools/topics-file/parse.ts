@@ -1,6 +1,6 @@
 /**
  * Parses topics files. A document either has `topics` (settings keyed by topic name), `defaults` and the sections for
- * access, or is a Strimzi KafkaTopic resource. docs/start/topics.md describes the format.
+ * access, or is a Strimzi KafkaTopic resource. docs/reference/topics-files.md describes the format.
  */
 import { nearest } from '../../common/nearest.ts'
 import { topicNameProblem } from '../../common/topic-names.ts'

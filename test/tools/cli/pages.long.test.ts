@@ -155,7 +155,6 @@ ${firstProgram('docs/test/temporary-clusters.md', '## Inject faults')}`,
     },
     omitted: {
       'samsa chaos run': aMinute,
-      'samsa up --secure': 'test/tools/cli/up/secure.long.test.ts',
       ...Object.fromEntries(
         [
           'samsa up --nodes 6 --racks a,b,c',

@@ -220,7 +220,7 @@ t.test('a follower backs off after a failure, until the leader epoch changes or 
     logs.state = 'full'
     respond({ ...records, endOffset: 5 }, [tinyBatch({ base: 4, epoch: 1 })])
   }
-  // docs/internals/replication.md and docs/operate/durability.md state these backoffs.
+  // docs/internals/replication.md and docs/reference/disk-faults.md state these backoffs.
   const failures = {
     invalidBatch: [1000, ({ respond }) => respond(records, [Buffer.of(1)])],
     invalidBatchAtOldOffset: [0, ({ respond }) => respond(records, [Buffer.of(1)], { fetchOffset: 3 })],
