@@ -60,11 +60,13 @@ function stampOf(config: ListenerConfig): string {
 }
 
 function readKeys(config: ListenerConfig): SecureContextOptions {
+  const own = ownKeys(config)
   const options: SecureContextOptions = {
-    ...ownKeys(config),
+    ...own,
     ...trusted(config),
-    // As in Java, every certificate of a truststore is a trust anchor, whether or not it is a root.
-    allowPartialTrustChain: true,
+    // As in Java, every certificate of a truststore is a trust anchor, whether or not it is a root. However, Node.js
+    // adds the chain of a PKCS#12 keystore to the truststore, and the node's issuing CA must not become an anchor.
+    allowPartialTrustChain: own.pfx === undefined,
     ...protocolOptions(config),
   }
   try {

@@ -106,3 +106,18 @@ t.test('the lack of a subject does not make a certificate a node', { skip: witho
     t.equal(await outcomeOf(other, transport.accept.bind(transport)), expected, `${other} at ${own}`)
   }
 })
+
+t.test('the issuing CA in a PKCS#12 keystore is not trusted', { skip: withoutOpenssl }, async (t) => {
+  const words = 'pkcs12 -export -inkey node.key -in node.crt -certfile issuing.crt -out node.p12 -passout pass:'
+  execFileSync('openssl', words.split(' '), { cwd: folder, stdio: 'pipe' })
+  issue('clients', '/CN=clients')
+  issue('carol', '/CN=carol', 'clients', 'named.test')
+  const settings = {
+    'ssl.keystore.location': join(folder, 'node.p12'),
+    'ssl.truststore.certificates': read('clients.crt'),
+  }
+  t.strictSame(
+    [await principalOf('carol', settings), await principalOf('ann', settings)],
+    ['User:CN=carol', 'rejected'],
+  )
+})
