@@ -64,20 +64,27 @@ function compile(source: string, flags: string): RegExp | undefined {
   }
 }
 
-/** Returns Kafka's mapping, which tests the whole subject and then replaces every match, or else what prevents it. */
+/**
+ * Returns Kafka's mapping, or else what prevents it. Kafka tests the whole subject, and then replaces every match. This
+ * mapping replaces the whole subject as earlier releases do, and refuses the rules for which that differs.
+ */
 function javaMapper(pattern: string, replacement: string): Mapper | string {
   const source = translatePattern(pattern)
   if (typeof source !== 'string') return `"${source.unsupported}" is not supported`
-  const [anywhere, whole] = [compile(source, 'gu'), compile(`^(?:${source})$`, 'u')]
-  if (anywhere === undefined || whole === undefined) return 'the pattern is not valid'
+  const whole = compile(source, 'u') && compile(`^(?:${source})$`, 'u')
+  if (whole === undefined) return 'the pattern is not valid'
   const groups = new RegExp(`${source}|`, 'u').exec('') as RegExpExecArray
   const template = translateReplacement(replacement, groups.length - 1, Object.keys(groups.groups ?? {}))
   if (typeof template !== 'string') return `Kafka cannot substitute "${template.invalid}"`
-  const map: Mapper = (subject) => (whole.test(subject) ? subject.replace(anywhere, template) : undefined)
+  const map: Mapper = (subject) => (whole.test(subject) ? subject.replace(whole, template) : undefined)
   const matchesAgainAtEnd = new RegExp(`(?<=x)(?:${source})`, 'u').test('x')
   const repeatsText = matchesAgainAtEnd && !/^(\$\d\d|\$&|\$<\w+>)*$/.test(template)
   const keepsRest = /[*+]\?\)*$/.test(pattern) && !replacement.endsWith(`$${groups.length - 1}`)
-  return repeatsText || keepsRest ? 'Kafka would replace parts of the subject: put the pattern between ^ and $' : map
+  // After a lazy or alternative part, Kafka's first match can end before an optional tail.
+  const mayStopEarly = /[*+]\?|\|/.test(pattern) && /(?<![*+\\])\?\)*$|\)\*\)*$/.test(pattern)
+  return repeatsText || keepsRest || mayStopEarly
+    ? 'Kafka would replace parts of the subject: put the pattern between ^ and $'
+    : map
 }
 
 function translateReplacement(

@@ -75,6 +75,8 @@ const refusals = [
   ['RULE:^CN=.*$/$1/', 'Kafka cannot substitute "$1"'],
   ['RULE:(.*)/user-$1/', 'Kafka would replace parts of the subject'],
   ['RULE:.*/fixed/', 'Kafka would replace parts of the subject'],
+  ['RULE:CN=(.*?)(,.*)?/$1/', 'Kafka would replace parts of the subject'],
+  ['RULE:CN=(ann|anna)(,.*)?/$1/', 'Kafka would replace parts of the subject'],
   ['RULE:(?i)^cn=(.*?),.*$/$1/', '"(?i" is not supported'],
   ['RULE:^(?i)cn=(.*?),.*$/$1/', '"(?i" is not supported'],
   [String.raw`RULE:^CN=(\p{IsLatin}+),.*$/$1/,DEFAULT`, '"\\p{IsLatin}" is not supported'],
@@ -110,7 +112,9 @@ t.test('a new node refuses any other rule by name', async (t) => {
 
 t.test('a refused rule keeps its meaning on a node that has already used it', async (t) => {
   t.strictSame(
-    ['RULE:^CN=(?<name>.*?),.*$/$<name>/', 'RULE:.*/fixed/'].map((rules) => principalMapping(rules)(ann)),
-    ['Ann', 'fixed'],
+    ['RULE:^CN=(?<name>.*?),.*$/$<name>/', 'RULE:.*/fixed/', 'RULE:CN=(.*?)(,.*)?/$1/'].map((rules) =>
+      principalMapping(rules)(ann),
+    ),
+    ['Ann', 'fixed', 'Ann'],
   )
 })
