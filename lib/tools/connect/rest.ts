@@ -4,7 +4,7 @@ import * as v from 'valibot'
 import type { Logger } from '../../common/deps.ts'
 import { failureOf, HttpFailure, unknownFailure } from '../../web/http/failure.ts'
 import { guarded } from '../../web/http/guard.ts'
-import { body } from '../../web/http/input.ts'
+import { body, workerRules } from '../../web/http/input.ts'
 import { checkConfig, configOf } from './config.ts'
 import { connectors, findConnector, kindOf } from './connectors.ts'
 import { unknownKeyWarnings } from './ignored-keys.ts'
@@ -82,7 +82,7 @@ function addPlugins(app: Hono, { options: { environment, defaults } }: Worker): 
   })
   app.put('/connector-plugins/:name/config/validate', async (context) => {
     const name = context.req.param('name')
-    const config = configOf(await body(context, jsonObject))
+    const config = configOf(await body(context, jsonObject, workerRules))
     const className = config['connector.class']
     if (className !== undefined && findConnector(className) !== findConnector(name))
       throw badRequest(`Included connector type ${className} does not match request type ${name}`)
@@ -108,7 +108,7 @@ function addConnectors(app: Hono, worker: Worker): void {
     return context.json(Object.fromEntries(entries) as object)
   })
   app.post('/connectors', async (context) => {
-    const { name, config, initial_state: initial } = await body(context, newConnector)
+    const { name, config, initial_state: initial } = await body(context, newConnector, workerRules)
     const texts = configOf(config)
     const connectorName = name?.trim() ?? texts['name'] ?? ''
     await state.refresh()
@@ -119,7 +119,7 @@ function addConnectors(app: Hono, worker: Worker): void {
   })
   app.put('/connectors/:name/config', async (context) => {
     const name = context.req.param('name')
-    const config = configOf(await body(context, jsonObject))
+    const config = configOf(await body(context, jsonObject, workerRules))
     await state.refresh()
     const status = state.connectors.has(name) ? 200 : 201
     return context.json(connectorInfo(worker, name, await worker.put(name, config)), status)
@@ -154,7 +154,7 @@ function addActions(route: Route, worker: Worker): void {
   route('DELETE', '', 204, (name) => state.deleteConnector(name))
   route('GET', '/config', 200, (name, connector) => connectorInfo(worker, name, connector).config)
   route('PATCH', '/config', 200, async (name, { config }, context) => {
-    const changed = configOf({ ...config, ...(await body(context, jsonObject)) })
+    const changed = configOf({ ...config, ...(await body(context, jsonObject, workerRules)) })
     return connectorInfo(worker, name, await worker.put(name, changed))
   })
   route('PUT', '/pause', 202, (name) => state.putTarget(name, 'PAUSED'))
@@ -194,7 +194,7 @@ function addOffsets(route: Route, worker: Worker): void {
   }
   route('GET', '/offsets', 200, async (name, connector) => ({ offsets: await readOffsets(worker, name, connector) }))
   route('PATCH', '/offsets', 200, async (name, connector, context) => {
-    const { offsets } = await body(context, offsetChanges)
+    const { offsets } = await body(context, offsetChanges, workerRules)
     checkStopped(connector)
     await changeOffsets(worker, name, connector, offsets)
     return { message: 'The offsets for this connector have been altered successfully' }
@@ -221,7 +221,7 @@ function addSourceRequests(route: Route, { state, options }: Worker): void {
     return connector.request(settingValues(connector.settings, texts), state.offsets(name), request, routes)
   }
   route('POST', '/snapshot', 202, async (name, connector, context) => {
-    const { tables, replace } = await body(context, snapshotRequest)
+    const { tables, replace } = await body(context, snapshotRequest, workerRules)
     const position = encode(name, connector, { kind: 'snapshot', tables, replace })
     if (context.req.query('dryRun') !== 'true') await state.putOffset(name, position)
     return { name, tables, replace }

@@ -21,6 +21,10 @@ export interface BodyRules {
 const defaultRules: BodyRules = { maxBytes: 1 << 20, maxValues: 10_000 }
 /** The rules for a list of topics or partitions. */
 export const listRules: BodyRules = { ...defaultRules, maxValues: 100_000 }
+/** The rules for a commit, in which a client may repeat every record that it has received. */
+export const commitRules: BodyRules = { maxBytes: 16 << 20, maxValues: 400_000 }
+/** The rules for a server that is not a node, whose pauses get no broker fenced. */
+export const workerRules: BodyRules = { maxBytes: 16 << 20, maxValues: Infinity }
 /** The rules for a schema, whose text may have a megabyte before it is escaped. They equal the registry's own. */
 export const schemaRules: BodyRules = { ...defaultRules, maxBytes: 4 << 20 }
 /** The rules for a route that authorizes its client before it reads a large body. */
@@ -46,7 +50,7 @@ export function maxItemsOf(context: Context): number {
 
 /** Creates the error for a body that exceeds a limit, such as "100 bytes". */
 export function tooLarge(limit: string): HttpFailure {
-  return new HttpFailure(413, 'MESSAGE_TOO_LARGE', `The body has more than ${limit}. Send several smaller requests.`)
+  return new HttpFailure(413, 'MESSAGE_TOO_LARGE', `The body has more than ${limit}, which is the limit of this route.`)
 }
 
 /**

@@ -70,6 +70,22 @@ t.test('counts records, headers and values, and stores nothing of a rejected bod
   t.equal(json.offsets.map(({ offset }) => offset).join(), [...copies(9000, 0).keys()].join(), 'the order is kept')
 })
 
+t.test('a consumer can commit an entry for every record that it has received', async (t) => {
+  const path = '/consumers/billing/instances/one/offsets'
+  await admin('POST', '/consumers/billing', { name: 'one' })
+  const offsets = copies(30_000, 0).map((partition, offset) => ({
+    topic: 'orders',
+    partition,
+    offset,
+    value: 'x'.repeat(100),
+  }))
+  t.equal((await admin('POST', path, { offsets })).status, 200)
+  const committed = await admin('GET', '/api/groups/billing')
+  assertMatch(t, committed.text, containing(':30000,'))
+  const spread = offsets.map((entry) => ({ ...entry, partition: entry.offset }))
+  assertMatch(t, await admin('POST', path, { offsets: spread }), { status: 413, text: containing('25000 partitions') })
+})
+
 t.test('a denied record has status 403, and names the missing permission', async (t) => {
   const error = containing('samsa acl allow USER to write orders')
   assertMatch(t, await guest('POST', '/topics/orders', { records: [{ value: 1 }] }), {

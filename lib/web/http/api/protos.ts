@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { Hono } from 'hono'
 import * as v from 'valibot'
 import { HttpFailure } from '../failure.ts'
-import { body } from '../input.ts'
+import { body, schemaRules } from '../input.ts'
 import { type Kafka, maxProtoBytes } from '../kafka.ts'
 import { sandbox } from '../sandbox.ts'
 
@@ -15,7 +15,7 @@ const upload = v.strictObject({
 /** Creates the route. It stores nothing in the cluster. */
 export function protoRoutes({ protos }: Kafka): Hono {
   return new Hono().post('/protos', async (context) => {
-    const { files, message } = await body(context, upload)
+    const { files, message } = await body(context, upload, schemaRules)
     const text = JSON.stringify([files, message])
     if (text.length > maxProtoBytes)
       throw new HttpFailure(413, 'MESSAGE_TOO_LARGE', `The files are larger than ${maxProtoBytes} bytes.`)

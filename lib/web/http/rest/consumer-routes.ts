@@ -10,7 +10,7 @@ import {
 } from '../../../client/admin/offsets.ts'
 import type { Millis } from '../../../common/ids.ts'
 import { timeOfText } from '../../../values/times.ts'
-import { body, listRules, numberText, query, whole } from '../input.ts'
+import { body, commitRules, listRules, numberText, query, tooLarge, whole } from '../input.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import { RestConsumer } from './consumer.ts'
 import { RestFailure } from './failure.ts'
@@ -20,6 +20,7 @@ import { onClosed, responseHolder } from '../budget.ts'
 import { formatOf, plainType, typeOf } from './formats.ts'
 import type { Instances } from './instances.ts'
 import type { AppBindings } from '../app-server.ts'
+import { type NamedPartition, partitionKey } from '../../../client/topic-partition.ts'
 
 const defaultWaitMs: Millis = 1000
 
@@ -68,6 +69,7 @@ const subscription = v.looseObject({
 const commit = v.looseObject({ offsets: v.optional(v.array(position)) })
 const reading = v.object({ timeout: v.optional(numberText(-1), '-1'), max_bytes: v.optional(numberText(-1), '-1') })
 
+const maxCommittedPartitions = 25_000
 const instance = '/:group/instances/:instance'
 
 /** Creates the routes under `/consumers`. */
@@ -199,12 +201,12 @@ function addReading(routes: Hono, instances: Instances): void {
   })
 
   routes.post(`${instance}/offsets`, async (context) => {
-    const { offsets, ...others } = await body(context, commit, listRules)
+    const { offsets, ...others } = await body(context, commit, commitRules)
     // A request without offsets commits all delivered records, which a client that names a position does not want.
     if (offsets === undefined && /"(topic|partition|offset)(s":\[[^\]]|")/i.test(JSON.stringify(others)))
       throw unprocessable('Expected {"offsets": [{"topic", "partition", "offset"}]}, or no body to commit all records.')
     // This API commits the offset of the last processed record, whereas Kafka stores the offset of the next one.
-    const next = offsets?.map(({ topic, partition: index, offset, metadata }) => ({
+    const next = (offsets && lastOfEachPartition(offsets))?.map(({ topic, partition: index, offset, metadata }) => ({
       topic,
       partition: index,
       offset: offset + 1,
@@ -219,6 +221,13 @@ function addReading(routes: Hono, instances: Instances): void {
     const offsets = committed.map(({ leaderEpoch: _, ...offset }) => offset)
     return respond(context, { offsets })
   })
+}
+
+/** Returns the entry that takes effect for each partition. Throws HttpFailure if there are too many partitions. */
+function lastOfEachPartition<T extends NamedPartition>(entries: readonly T[]): readonly T[] {
+  const last = new Map(entries.map((entry) => [partitionKey(entry), entry]))
+  if (last.size > maxCommittedPartitions) throw tooLarge(`${maxCommittedPartitions} partitions`)
+  return [...last.values()]
 }
 
 const done = (context: Context): Response => context.body(null, 204)
