@@ -37,7 +37,7 @@ export function httpSecurity(config: BrokerConfig, setting: HttpListenerSetting,
   // Release 0.8.0 read only the keys of a port's own scheme. A port that this left open may have clients without
   // credentials, so the node's policy closes it only once the operator has said so.
   const { saslOf, certificatesOf, hasOwnSasl } =
-    isOpen(ofScheme) && anonymous === 'refused' ? requirements(config, schemes, ofBrokers) : ofScheme
+    isOpen(ofScheme) && anonymous === 'never' ? requirements(config, schemes, ofBrokers) : ofScheme
   return {
     saslOf,
     certificatesOf,
@@ -50,10 +50,10 @@ export function httpSecurity(config: BrokerConfig, setting: HttpListenerSetting,
 export function openHttpPorts(config: BrokerConfig): readonly string[] {
   return httpPorts(config).flatMap((setting) => {
     const { ownKey } = requirements(config, schemes, '')
-    const isIntended = ownKey === undefined || anonymousChoice(config, setting) !== undefined
+    const isIntended = ownKey === undefined || anonymousChoice(config, setting) !== 'refused'
     if (isIntended || !httpSecurity(config, setting).allowsAnonymous) return []
     const key = setting === 'samsa.http.listener' ? 'samsa.http.anonymous' : 'samsa.schema.registry.anonymous'
-    return `${setting} serves clients without credentials, because "${ownKey}" names another scheme: set ${key} to refused, or to allowed if that is intended`
+    return `${setting} serves clients without credentials, because "${ownKey}" names another scheme: set ${key} to never, or to allowed if that is intended`
   })
 }
 
@@ -68,10 +68,10 @@ export function schemeOf(config: BrokerConfig, setting: HttpListenerSetting): st
   return typeof address === 'object' ? address.name : ''
 }
 
-/** Returns the operator's decision about clients without credentials, or undefined if there is none. */
-function anonymousChoice(config: BrokerConfig, setting: HttpListenerSetting): string | undefined {
+/** Returns the setting for a port's clients without credentials. */
+function anonymousChoice(config: BrokerConfig, setting: HttpListenerSetting): string {
   const own = setting === 'samsa.schema.registry.listener' ? config['samsa.schema.registry.anonymous'] : null
-  return own ?? (config[explicit].has('samsa.http.anonymous') ? config['samsa.http.anonymous'] : undefined)
+  return own ?? config['samsa.http.anonymous']
 }
 
 function isOpen({ saslOf, certificatesOf }: Pick<HttpSecurity, 'saslOf' | 'certificatesOf'>): boolean {

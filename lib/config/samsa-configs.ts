@@ -163,8 +163,8 @@ export const samsaConfigs = {
   'samsa.http.anonymous': define(
     'string',
     'refused',
-    'With `allowed`, an HTTP listener that authenticates its clients also serves requests without credentials, as the user ANONYMOUS. Set this while you enable security on a running cluster. If `refused` is set explicitly, the keys for HTTP authentication protect both ports, whatever their schemes.',
-    { oneOf: ['refused', 'allowed'] },
+    'With `allowed`, an HTTP listener that authenticates its clients also serves requests without credentials, as the user ANONYMOUS. Set this while you enable security on a running cluster. `never` is like `refused`, and also makes the keys for HTTP authentication protect both ports, whatever their schemes.',
+    { oneOf: ['refused', 'allowed', 'never'] },
   ),
   'samsa.http.allowed.hosts': define(
     'list',
@@ -193,7 +193,7 @@ export const samsaConfigs = {
     'string',
     null,
     'Replaces `samsa.http.anonymous` for the port of `samsa.schema.registry.listener`.',
-    { oneOf: ['refused', 'allowed'], importance: 'low' },
+    { oneOf: ['allowed', 'never'], importance: 'low' },
   ),
   'samsa.log.level': define('string', 'info', 'Minimum log level.', {
     oneOf: ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'],

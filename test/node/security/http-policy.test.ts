@@ -13,7 +13,7 @@ const ports = (main: string, registry?: string) => ({
   'samsa.http.listener': `${main}://127.0.0.1:1`,
   ...(registry && { 'samsa.schema.registry.listener': `${registry}://127.0.0.1:2` }),
 })
-const refused = { 'samsa.http.anonymous': 'refused' }
+const never = { 'samsa.http.anonymous': 'never' }
 const certificates = { 'listener.name.https.ssl.client.auth': 'required' }
 
 t.test('a port is protected, or open on purpose, or reported', async (t) => {
@@ -21,14 +21,15 @@ t.test('a port is protected, or open on purpose, or reported', async (t) => {
     [ports('http', 'https'), 'open open', 0],
     [{ ...ports('http', 'http'), [http]: 'PLAIN' }, 'HTTP HTTP', 0],
     [{ ...ports('https'), [http]: 'PLAIN' }, 'open', 1],
-    [{ ...ports('https'), [http]: 'PLAIN', ...refused }, 'HTTP', 0],
+    [{ ...ports('https'), [http]: 'PLAIN', ...never }, 'HTTP', 0],
     [{ ...ports('https', 'http'), [https]: 'PLAIN' }, 'HTTPS open', 1],
-    [{ ...ports('https', 'http'), [https]: 'PLAIN', ...refused }, 'HTTPS HTTPS', 0],
-    [{ ...ports('https', 'http'), [https]: 'PLAIN', 'samsa.schema.registry.anonymous': 'refused' }, 'HTTPS HTTPS', 0],
+    [{ ...ports('https', 'http'), [https]: 'PLAIN', ...never }, 'HTTPS HTTPS', 0],
+    [{ ...ports('https', 'http'), [https]: 'PLAIN', 'samsa.http.anonymous': 'refused' }, 'HTTPS open', 1],
+    [{ ...ports('https', 'http'), [https]: 'PLAIN', 'samsa.schema.registry.anonymous': 'never' }, 'HTTPS HTTPS', 0],
     [{ ...ports('http', 'http'), [http]: 'PLAIN', 'samsa.schema.registry.anonymous': 'allowed' }, 'HTTP open', 0],
     [{ ...ports('http', 'http'), ...certificates }, 'open open', 2],
-    [{ ...ports('https', 'http'), ...certificates, ...refused }, 'HTTPS HTTPS', 0],
-    [{ ...ports('https', 'http'), [https]: 'PLAIN', ...refused, listeners: 'SASL_SSL://:0' }, 'HTTPS SASL_SSL', 0],
+    [{ ...ports('https', 'http'), ...certificates, ...never }, 'HTTPS HTTPS', 0],
+    [{ ...ports('https', 'http'), [https]: 'PLAIN', ...never, listeners: 'SASL_SSL://:0' }, 'HTTPS SASL_SSL', 0],
   ] as const) {
     const config = configOf(settings)
     const policies = httpPorts(config).map((setting) => {
@@ -69,7 +70,7 @@ t.test('a key that nothing reads is reported with the reason', async (t) => {
 t.test('`samsa status` reports an open port, and an explicit refusal closes a port', async (t) => {
   const registry = `http://127.0.0.1:${await freePort()}`
   const set = { [https]: 'SCRAM-SHA-512', 'samsa.schema.registry.listener': registry }
-  const { ask, cluster } = await nodeWithHttp(t, { ...set, 'samsa.schema.registry.anonymous': 'refused' })
+  const { ask, cluster } = await nodeWithHttp(t, { ...set, 'samsa.schema.registry.anonymous': 'never' })
   t.strictSame([(await ask('GET', '/subjects')).status, (await askAt(registry)('GET', '/subjects')).status], [200, 401])
   const { stdout } = await runCommand(['status', '--json', '-b', cluster.bootstrap])
   assertMatch(t, JSON.parse(stdout).warnings, [
