@@ -20,6 +20,7 @@ import type { DirectoryHistory } from './state/directory-history.ts'
 import type { LeaderEpochs } from './state/leader-epochs.ts'
 import type { ProducerStates } from './state/producer-states.ts'
 import type { TransactionIndex } from './state/transaction-index.ts'
+import type { TimeSpan } from '../lib/common/data-age.ts'
 
 /** The limits for a read. */
 export interface ReadLimits {
@@ -73,6 +74,8 @@ export interface SegmentLimits {
   readonly segmentBytes: number
   /** The topic's `segment.ms`. */
   readonly segmentMs: Millis
+  /** The periods that do not count towards `segmentMs`. */
+  readonly savedPeriods?: readonly TimeSpan[]
 }
 
 /** Called when an append is stored, or with the error after which it was rolled back. It must not throw. */

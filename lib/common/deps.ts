@@ -3,6 +3,7 @@
  * real implementations, and the simulators provide deterministic ones.
  */
 import type { Millis, Timestamp, Uuid } from './ids.ts'
+import type { TimeSpan } from './data-age.ts'
 
 /** A timer. `cancel` has no effect after it has fired. */
 export interface Timer {
@@ -19,8 +20,8 @@ export interface Clock {
 
 /** The clock that determines the age of stored data. Tests can advance it independently of the real clock. */
 export interface AgingClock extends Clock {
-  /** Returns the timestamp of a record that is `ageMs` old. */
-  past(ageMs: Millis): Timestamp
+  /** Returns the timestamp of a record that is `ageMs` old, in a topic that was saved for these periods. */
+  past(ageMs: Millis, savedPeriods: readonly TimeSpan[] | undefined): Timestamp
 }
 
 /** A source of randomness. */

@@ -6,6 +6,7 @@ import { assert } from '../../lib/common/assert.ts'
 import type { Offset, Timestamp } from '../../lib/common/ids.ts'
 import type { LogSegment, SegmentLimits } from '../types.ts'
 import { firstIndex } from '../index/search.ts'
+import { timestampOfAge } from '../../lib/common/data-age.ts'
 
 /** Kafka's default limits, which apply until the broker sets the limits of the topic. */
 export const defaultSegmentLimits: SegmentLimits = { segmentBytes: 1 << 30, segmentMs: 7 * 24 * 3600 * 1000 }
@@ -92,7 +93,8 @@ export class LogSegments {
     const active = this.#active
     if (active.bytes === 0) return false
     if (bytes > limits.segmentBytes - active.bytes || end - active.base > maxOffsetSpan) return true
-    return active.first >= 0 && timestamp >= 0 && timestamp - active.first > limits.segmentMs
+    if (active.first < 0 || timestamp < 0) return false
+    return active.first < timestampOfAge(timestamp, limits.segmentMs, limits.savedPeriods)
   }
 
   /** Starts a new segment at the log end. Returns false and does nothing if the active segment is empty. */

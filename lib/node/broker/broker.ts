@@ -62,6 +62,7 @@ import type { Broker } from './types.ts'
 import { OrphanedTransactions } from './inherited-state/orphaned-transactions.ts'
 import { RepairQueries } from './inherited-state/repair-queries.ts'
 import { forEachStep } from '../../common/steps.ts'
+import { timestampOfAge } from '../../common/data-age.ts'
 
 /** Options that are fixed at startup. */
 export interface BrokerOptions extends ProducerExpiryOptions {
@@ -296,7 +297,7 @@ function agingBy(clock: Clock): AgingClock {
     now: () => clock.now(),
     monotonic: () => clock.monotonic(),
     after: (delayMs, callback) => clock.after(delayMs, callback),
-    past: (ageMs) => clock.now() - ageMs,
+    past: (ageMs, savedPeriods) => timestampOfAge(clock.now(), ageMs, savedPeriods),
   }
 }
 

@@ -2,6 +2,7 @@
 import type { Millis } from '../../common/ids.ts'
 import type { CodecName } from '../../protocol/records/codecs.ts'
 import type { SegmentLimits } from '../../../storage/types.ts'
+import type { TimeSpan } from '../../common/data-age.ts'
 
 /** The configs of one topic. */
 export interface LogConfig {
@@ -45,12 +46,16 @@ export interface LogConfig {
   readonly deleteRetentionMs: Millis
   /** `samsa.restoring`: the only restore that may append to the topic, or undefined for a normal topic. */
   readonly restoreId?: string | undefined
+  /** The periods in which the topic's records have not aged. */
+  readonly savedPeriods?: readonly TimeSpan[] | undefined
 }
 
 /**
  * Returns the limits for new segments. Compaction never touches the active segment, so a compacted log that receives
  * records rolls a new segment at least every `max.compaction.lag.ms`.
  */
-export function segmentLimitsOf({ segmentBytes, segmentMs, compacted, maxCompactionLagMs }: LogConfig): SegmentLimits {
-  return { segmentBytes, segmentMs: compacted ? Math.min(segmentMs, maxCompactionLagMs) : segmentMs }
+export function segmentLimitsOf(config: LogConfig): SegmentLimits {
+  const { segmentBytes, segmentMs, compacted, maxCompactionLagMs, savedPeriods } = config
+  const limits = { segmentBytes, segmentMs: compacted ? Math.min(segmentMs, maxCompactionLagMs) : segmentMs }
+  return savedPeriods === undefined ? limits : { ...limits, savedPeriods }
 }

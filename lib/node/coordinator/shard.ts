@@ -10,6 +10,7 @@
  */
 import type { Millis, Offset, ProducerId, Timestamp } from '../../common/ids.ts'
 import type { TransactionOutcome } from '../../common/transaction-marker.ts'
+import type { TimeSpan } from '../../common/data-age.ts'
 
 /** Identifies a pending request; chosen by the broker, never reused. */
 export type Token = number
@@ -29,6 +30,8 @@ export interface Now {
   readonly wallMs: Timestamp
   /** Monotonic clock, for timeouts. */
   readonly monotonicMs: Millis
+  /** The periods in which stored state has not aged. */
+  readonly savedPeriods?: readonly TimeSpan[] | undefined
 }
 
 /** The type parameters of one kind of coordinator. */

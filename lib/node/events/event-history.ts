@@ -14,11 +14,14 @@ import type { Turns } from '../../io/turns.ts'
 import { emptyImage, type MetadataImage } from '../metadata/image.ts'
 import { replayInSteps } from '../metadata/replay.ts'
 import { eventsOf, type LogEntry } from './derive.ts'
+import { timestampOfAge, type TimeSpan } from '../../common/data-age.ts'
 
 /** Events are deleted when they exceed either limit. */
 export interface EventRetention {
   readonly ms: Millis
   readonly bytes: number
+  /** The periods in which stored state has not aged. */
+  readonly savedPeriods?: readonly TimeSpan[] | undefined
 }
 
 /** Dependencies of `EventHistory`. */
@@ -192,9 +195,10 @@ export class EventHistory {
 
   /** Deletes the oldest pages, but never the last one. It uses the time of the log, on which all nodes agree. */
   #expire(now: Timestamp): void {
+    const keptFrom = timestampOfAge(now, this.#retention.ms, this.#retention.savedPeriods)
     let bytes = this.#pages.reduce((sum, page) => sum + page.bytes + overheadBytes, 0)
     for (let [oldest, next] = this.#pages; oldest !== undefined && next !== undefined; [oldest, next] = this.#pages) {
-      if (bytes <= this.#retention.bytes && next.startsAt >= now - this.#retention.ms) return
+      if (bytes <= this.#retention.bytes && next.startsAt >= keptFrom) return
       this.#pages.shift()
       bytes -= oldest.bytes + overheadBytes
       if (oldest.stored !== undefined) this.#obsolete.push(oldest.stored)

@@ -14,6 +14,7 @@ import { checkQuorumMsOf, type ReplicaOptions, type ReplicaDeps } from './replic
 import type { VoterCheck } from './quorum-requests.ts'
 import { voterAddressProblem } from './voter-address.ts'
 import { VoterJoin, type VotingHistory } from './voter-join.ts'
+import type { TimeSpan } from '../../common/data-age.ts'
 
 /** The identity and settings of the node. */
 export interface OpenOptions extends Pick<
@@ -24,6 +25,8 @@ export interface OpenOptions extends Pick<
   /** Whether the node may vote, which requires "controller" in process.roles. */
   readonly isController: boolean
   readonly config: BrokerConfig
+  /** The periods in which stored state has not aged. */
+  readonly savedPeriods?: readonly TimeSpan[] | undefined
 }
 
 /** Dependencies of the quorum. */
@@ -55,7 +58,11 @@ export async function openQuorum(options: OpenOptions, deps: OpenDeps): Promise<
       maxSnapshotChunkBytes: config['controller.quorum.fetch.snapshot.max.bytes'],
       snapshotBytes: config['metadata.log.max.record.bytes.between.snapshots'],
       snapshotIntervalMs: config['metadata.log.max.snapshot.interval.ms'],
-      eventRetention: { ms: config['samsa.events.retention.ms'], bytes: config['samsa.events.retention.bytes'] },
+      eventRetention: {
+        ms: config['samsa.events.retention.ms'],
+        bytes: config['samsa.events.retention.bytes'],
+        savedPeriods: options.savedPeriods,
+      },
     },
     deps,
   )

@@ -16,6 +16,7 @@ import { configKey, type MetadataImage } from '../metadata/image.ts'
 import type { NodeLimits } from './types.ts'
 import type { NodeBudget } from './budget.ts'
 import { streamsSettings } from './streams-settings.ts'
+import { periodsByTopic, type SavedPeriod } from '../../common/data-age.ts'
 
 /**
  * Returns a function that applies the dynamic configs to the node's config. The result is cached until the configs
@@ -79,17 +80,22 @@ export function quorumSettings(config: BrokerConfig): QuorumSettings {
 export function logSettings(
   nodeId: NodeId,
   config: BrokerConfig,
+  periods: readonly SavedPeriod[] = [],
 ): (topicName: string, image: MetadataImage) => LogConfig {
   const cache = new Map<string, LogConfig>()
+  const periodsOf = periodsByTopic(periods)
   let madeFor: MetadataImage['configs'] | undefined
-  return (topicName, { configs }) => {
+  return (topicName, { configs, topicsByName }) => {
     if (madeFor !== configs) cache.clear()
     madeFor = configs
     const own = configs.get(configKey('topic', topicName))
-    const key = own === undefined ? '' : JSON.stringify([...own])
+    const savedPeriods = periodsOf.get(topicsByName.get(topicName)?.topicId ?? '')
+    const key = (own ?? savedPeriods) === undefined ? '' : JSON.stringify([savedPeriods, ...(own ?? [])])
     let settings = cache.get(key)
-    if (settings === undefined)
-      cache.set(key, (settings = logConfig(topicConfig(own, brokerLayers(configs, nodeId, config)), config)))
+    if (settings === undefined) {
+      settings = { ...logConfig(topicConfig(own, brokerLayers(configs, nodeId, config)), config), savedPeriods }
+      cache.set(key, settings)
+    }
     return settings
   }
 }

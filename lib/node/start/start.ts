@@ -61,6 +61,7 @@ import { LongTurns } from './process/long-turns.ts'
 import { watchProcessUsage } from './process/process-usage.ts'
 import { nodeBudget } from './budget.ts'
 import { loadSendfile } from '../../platform/sendfile.ts'
+import { readSavedPeriods } from './disk/saved-periods.ts'
 
 /** How long a stopping active controller waits for its successor. */
 const resignMs: Millis = 1000
@@ -75,7 +76,8 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const ports = new ShutdownStack(options.clock ?? systemClock, options.logger)
   const { dataDir } = quorumSettings(options.config)
   try {
-    const context = await bindPorts(options, shutdown, ports)
+    const savedPeriods = (options.storage ?? 'disk') === 'disk' ? await readSavedPeriods(dataDir) : options.savedPeriods
+    const context = await bindPorts({ ...options, savedPeriods }, shutdown, ports)
     const aborted = rejectOnAbort(options.stop)
     return await Promise.race([runPhases(context), aborted]).catch((error: unknown) => {
       if (context.view.parts.fork === undefined) throw error
@@ -295,6 +297,7 @@ async function joinQuorum(
       clusterId,
       incarnationId,
       epochId: epochIdOf(incarnationId),
+      savedPeriods: context.savedPeriods,
       initialVoters: identity.initialVoters,
       bootstrap,
       config,

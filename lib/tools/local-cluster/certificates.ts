@@ -38,11 +38,25 @@ const nodeDays = 800
 
 /** Creates a self-signed CA. */
 export async function createAuthority(name: string): Promise<KeyPair> {
-  const keys = await newKeys()
+  return selfSigned(`CN=${name}`, await newKeys())
+}
+
+/** Gives a CA a new validity period. It keeps its name and key, so the certificates that it has issued stay valid. */
+export async function renewAuthority(authority: KeyPair): Promise<KeyPair> {
+  const { subject, publicKey } = new X509Certificate(authority.certificate)
+  const keys = { privateKey: await signingKeyOf(authority), publicKey: await publicKey.export(algorithm, ['verify']) }
+  return selfSigned(subject, keys)
+}
+
+function signingKeyOf({ key }: KeyPair): Promise<webcrypto.CryptoKey> {
+  return webcrypto.subtle.importKey('pkcs8', PemConverter.decodeFirst(key), algorithm, true, ['sign'])
+}
+
+async function selfSigned(name: string, keys: webcrypto.CryptoKeyPair): Promise<KeyPair> {
   const certificate = await X509CertificateGenerator.createSelfSigned({
     ...validity(authorityDays),
     serialNumber: newSerial(),
-    name: `CN=${name}`,
+    name,
     signingAlgorithm: algorithm,
     keys,
     extensions: [
@@ -56,13 +70,7 @@ export async function createAuthority(name: string): Promise<KeyPair> {
 /** Issues a node certificate for these host names and addresses, valid for both server and client authentication. */
 export async function issueNodeCertificate(authority: KeyPair, hosts: readonly string[]): Promise<KeyPair> {
   const keys = await newKeys()
-  const signingKey = await webcrypto.subtle.importKey(
-    'pkcs8',
-    PemConverter.decodeFirst(authority.key),
-    algorithm,
-    false,
-    ['sign'],
-  )
+  const signingKey = await signingKeyOf(authority)
   const certificate = await X509CertificateGenerator.create({
     ...validity(nodeDays),
     serialNumber: newSerial(),

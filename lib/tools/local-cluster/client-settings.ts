@@ -27,6 +27,14 @@ ssl.truststore.certificates=${escapeProperty(authority.trim())}
 `
 }
 
+/** Replaces the CA certificate in a file of `javaSettings`. */
+export function withAuthority(settings: string, authority: string): string {
+  return settings.replace(
+    /^(ssl\.truststore\.certificates=).*/m,
+    (_, key: string) => key + escapeProperty(authority.trim()),
+  )
+}
+
 /** The values that are substituted into the settings templates. */
 export interface ConnectionDetails {
   readonly bootstrap: string

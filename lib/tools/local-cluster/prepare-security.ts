@@ -1,7 +1,7 @@
 /** Creates the files of `samsa up --secure`: a CA, node certificates, and the initial users. */
-import { randomBytes, type X509Certificate } from 'node:crypto'
+import { randomBytes, X509Certificate } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { readFile } from 'node:fs/promises'
+import { readdir, readFile } from 'node:fs/promises'
 import { isIP } from 'node:net'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
@@ -13,7 +13,7 @@ import { clientConfigPath, securityPath } from './cluster-files.ts'
 import { type ClusterState, type NodeState, writeAtomically, isBlank } from './cluster-state.ts'
 import { hostListeners } from './host-listeners.ts'
 import type { KeyPair } from './certificates.ts'
-import { javaSettings } from './client-settings.ts'
+import { javaSettings, withAuthority } from './client-settings.ts'
 import {
   adminUser,
   appUser,
@@ -45,15 +45,31 @@ export const newPassword = (): string => randomBytes(18).toString('base64url')
 /** Writes a file that only its owner can read. Throws Failure. */
 export const writePrivate = (path: string, text: string): Promise<void> => writeAtomically(path, text, 0o600)
 
-/** Creates any missing files, and renews certificates that expire soon or do not cover an address. Throws Failure. */
+/**
+ * Creates any missing files, and renews certificates that expire soon, are not valid yet or do not cover an address.
+ * Throws Failure.
+ */
 export async function prepareSecurity(state: ClusterState): Promise<void> {
   const { dir } = state
   const created = await createDirectory(securityPath(dir), 0o700)
   if (created !== undefined) await restrictToOwner(securityPath(dir))
-  const authority = (await readAuthority(dir)) ?? (await newAuthority(state))
+  const authority = await renewedIfDue(dir, (await readAuthority(dir)) ?? (await newAuthority(state)))
   if ((await readIfExists(initialRecordsPath(dir))) === undefined) await createUsers(dir, authority.certificate)
   const nodes = state.nodes.filter((node) => !isUsable(certificateOf(dir, node.id), hostsOf(state, node)))
   await issue(state, nodes, authority)
+}
+
+/** Renews the CA of a cluster that was created ten years ago, or with a clock that was ahead. */
+async function renewedIfDue(dir: string, authority: KeyPair): Promise<KeyPair> {
+  if (isCurrent(new X509Certificate(authority.certificate))) return authority
+  const renewed = await (await import('./certificates.ts')).renewAuthority(authority)
+  // The client configs come first, so that an interrupted renewal is repeated.
+  for (const name of (await readdir(securityPath(dir))).filter((name) => name.endsWith('.properties'))) {
+    const path = join(securityPath(dir), name)
+    await writePrivate(path, withAuthority(await readFile(path, 'utf8'), renewed.certificate))
+  }
+  await writePrivate(authorityPath(dir), renewed.certificate)
+  return renewed
 }
 
 /** Whether files are empty because an earlier release had not flushed them, or their replacement was interrupted. */
@@ -129,10 +145,14 @@ function hostsOf({ host, advertise }: ClusterState, node: NodeState): readonly s
   return [...new Set(['localhost', '127.0.0.1', '::1', node.host, hostname(), ...hosts, advertise ?? node.host])]
 }
 
+function isCurrent(certificate: X509Certificate): boolean {
+  return daysLeft(certificate) >= renewalDays && Date.parse(certificate.validFrom) <= Date.now()
+}
+
 function isUsable(certificate: X509Certificate | undefined, hosts: readonly string[]): boolean {
   return (
     certificate !== undefined &&
-    daysLeft(certificate) >= renewalDays &&
+    isCurrent(certificate) &&
     hosts.every((host) => (isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)) !== undefined)
   )
 }

@@ -1,7 +1,7 @@
 /** The nodes of a test cluster, which run in this process and keep their data in memory. */
 import { type Address, formatAddress } from '../../common/address.ts'
 import type { Fault } from '../../common/faults.ts'
-import type { Millis, NodeId, TopicId } from '../../common/ids.ts'
+import type { Millis, NodeId, Timestamp, TopicId } from '../../common/ids.ts'
 import type { Logger } from '../../common/deps.ts'
 import { usageFailure } from '../common/failure.ts'
 import { planCluster } from '../local-cluster/cluster-layout.ts'
@@ -35,6 +35,7 @@ import { GroupSessions } from './group-sessions.ts'
 import { Pause, withPauses } from './pause.ts'
 import { SkippedTime, TestAgingClock } from './time.ts'
 import { checkAddresses, withAdvertisedPorts } from '../local-cluster/advertised-listeners.ts'
+import { type SavedPeriod, withPeriod } from '../../common/data-age.ts'
 
 /** Maximum number of start attempts, in case another process takes a port before the node binds it. */
 const maxStarts = 5
@@ -59,13 +60,21 @@ export class SavedNodes {
   readonly settings: readonly string[]
   readonly disks: ReadonlyMap<NodeId, MemoryDisk>
   readonly skipped: SkippedTime
+  readonly periods: readonly SavedPeriod[]
+  readonly savedAt: Timestamp = systemClock.now()
   readonly racks: readonly string[] | undefined
 
-  constructor({ settings, nodes }: PlannedCluster, disks: ReadonlyMap<NodeId, MemoryDisk>, skipped: SkippedTime) {
+  constructor(
+    { settings, nodes }: PlannedCluster,
+    disks: ReadonlyMap<NodeId, MemoryDisk>,
+    skipped: SkippedTime,
+    periods: readonly SavedPeriod[],
+  ) {
     this.settings = settings
     this.racks = nodes[0]?.rack === undefined ? undefined : [...nodesByRack(nodes).keys()]
     this.disks = disks
     this.skipped = skipped
+    this.periods = periods
   }
 
   get nodes(): number {
@@ -81,6 +90,7 @@ export class TestNodes {
   readonly #registryUrls = new Map<NodeId, string>()
   readonly #running = new Map<NodeId, RunningNode>()
   #skipped = new SkippedTime()
+  #savedPeriods: readonly SavedPeriod[] = []
   #releasePorts: (() => void) | undefined
   readonly #paused = new Map<NodeId, Pause>()
   readonly #agingClocks = new Map<NodeId, TestAgingClock>()
@@ -249,21 +259,29 @@ export class TestNodes {
 
   async #startAfresh(): Promise<void> {
     const { clusterId, nodes } = this.#plan
-    const { disks = [], skipped } = this.#saved ?? {}
+    const { disks = [], skipped, periods = [], savedAt = Infinity } = this.#saved ?? {}
     this.#disks.clear()
     this.#skipped = new SkippedTime(skipped)
+    const topicIds = new Set<TopicId>()
     for (const [id, saved] of disks) {
       const disk = await saved.copy()
-      await separateStore({ directory: undefined, ...disk }, { clusterId, nodes, peerListener })
+      const withRecords = await separateStore({ directory: undefined, ...disk }, { clusterId, nodes, peerListener })
+      for (const topicId of withRecords) topicIds.add(topicId)
       this.#disks.set(id, disk)
     }
+    this.#savedPeriods = withPeriod(periods, { from: savedAt, to: systemClock.now(), topicIds: [...topicIds] })
     await this.start()
   }
 
   /** Copies the disks of all nodes at the same instant, so that the snapshot includes every acknowledged record. */
   async save(): Promise<SavedNodes> {
     const copies = [...this.#disks].map(async ([id, disk]) => [id, await disk.copy()] as const)
-    return new SavedNodes(this.#plan, new Map(await Promise.all(copies)), new SkippedTime(this.#skipped))
+    return new SavedNodes(
+      this.#plan,
+      new Map(await Promise.all(copies)),
+      new SkippedTime(this.#skipped),
+      this.#savedPeriods,
+    )
   }
 
   /** Advances time for stored records, and for group members that are disconnected or have the given client id. */
@@ -316,6 +334,7 @@ export class TestNodes {
         this.#agingClocks.set(id, agingClock)
         return agingClock
       },
+      savedPeriods: this.#savedPeriods,
       stop,
     })
     this.#running.set(id, node)

@@ -4,10 +4,11 @@
  */
 import type { Millis, Timestamp } from '../../common/ids.ts'
 import type { AgingClock, Clock, Timer } from '../../common/deps.ts'
+import { timestampOfAge, type TimeSpan } from '../../common/data-age.ts'
 
 /** The history of all time skips that apply to a cluster's data. */
 export class SkippedTime {
-  readonly #skips: { readonly at: Timestamp; readonly ms: Millis }[]
+  readonly #skips: Required<TimeSpan>[]
 
   /** `before` is the history of the cluster that the data was copied from. */
   constructor(before?: SkippedTime) {
@@ -16,24 +17,18 @@ export class SkippedTime {
 
   /** The sum of all skips. */
   get totalMs(): Millis {
-    return this.#skips.reduce((sum, { ms }) => sum + ms, 0)
+    return this.#skips.reduce((sum, { countsAsMs }) => sum + countsAsMs, 0)
   }
 
   /** Records a skip. `time` must be later than the timestamps of all existing records. */
   skip(time: Timestamp, ms: Millis): void {
-    this.#skips.push({ at: time, ms })
+    this.#skips.push({ from: time, to: time, countsAsMs: ms })
   }
 
-  /** Returns the timestamp of a record that is `ageMs` old, taking the skips into account. */
-  past(now: Timestamp, ageMs: Millis): Timestamp {
-    let [time, leftMs] = [now, ageMs]
-    for (const { at, ms } of this.#skips.toReversed()) {
-      if (leftMs <= time - at) break
-      leftMs -= time - at + ms
-      time = at
-      if (leftMs <= 0) return at
-    }
-    return time - leftMs
+  /** Returns the timestamp of a record that is `ageMs` old, taking the skips and the saved periods into account. */
+  past(now: Timestamp, ageMs: Millis, savedPeriods: readonly TimeSpan[] = []): Timestamp {
+    const spans = [...this.#skips, ...savedPeriods].sort((a, b) => a.from - b.from || a.to - b.to)
+    return timestampOfAge(now, ageMs, spans)
   }
 }
 
@@ -65,8 +60,8 @@ export class TestAgingClock implements AgingClock {
     return this.#clock.monotonic()
   }
 
-  past(ageMs: Millis): Timestamp {
-    return this.#skipped.past(this.#clock.now(), ageMs)
+  past(ageMs: Millis, savedPeriods: readonly TimeSpan[] | undefined): Timestamp {
+    return this.#skipped.past(this.#clock.now(), ageMs, savedPeriods)
   }
 
   after(delayMs: Millis, callback: () => void): Timer {

@@ -116,6 +116,13 @@ t.test('the oldest events are deleted from the disk when they exceed either limi
   }
 })
 
+t.test('the time for which a cluster was saved does not count towards the age of its events', async (t) => {
+  const { log, fill, read, snapshot } = await nodeOf(t, { ms: 200_000, savedPeriods: [{ from: 100_000, to: 950_000 }] })
+  fill(1000)
+  await snapshot()
+  t.strictSame(await read(), log.events(0))
+})
+
 t.test('a read that starts at a time has all later events, and reports no earlier gap', async (t) => {
   const { log, fill, read, snapshot, restart } = await nodeOf(t)
   fill(10)

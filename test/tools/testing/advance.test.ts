@@ -2,7 +2,8 @@
 import { connect, type Socket } from 'node:net'
 import { type Consumer, type ISocketFactory, Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
-import { Consumer as SamsaConsumer } from '../../../lib/client/index.ts'
+import { Admin, Consumer as SamsaConsumer, Producer } from '../../../lib/client/index.ts'
+import { systemClock } from '../../../lib/common/system-deps.ts'
 import { assertMatch, assertRejects } from '../../support/assertions.ts'
 import { createPatientCluster } from '../../support/patient-cluster.ts'
 import { until } from '../../support/waiting.ts'
@@ -125,4 +126,27 @@ t.test('the times of concurrent calls to advance add up', async (t) => {
 
 t.test('an invalid duration is rejected', async (t) => {
   await assertRejects(t, cluster.advance('week'), { message: /"week" is not a valid duration.*\n.*7d/ })
+})
+
+t.test('the records of a saved cluster age only in its copies', async (t) => {
+  const retentionMs = 3_600_000
+  const original = await createPatientCluster({ topics: { orders: { config: { 'retention.ms': retentionMs } } } })
+  t.teardown(() => original.stop())
+  const writer = new Producer({ bootstrapServers: original.bootstrap })
+  await writer.send('orders', { value: 'coffee' })
+  await writer.close()
+  const saved = await original.save()
+  // The snapshot and its record look as if a day had passed since the save.
+  const dayMs = 24 * retentionMs
+  const { now } = systemClock
+  systemClock.now = () => now() + dayMs
+  t.teardown(() => void (systemClock.now = now))
+  const copy = await createPatientCluster({ from: saved })
+  const reader = new Admin({ bootstrapServers: copy.bootstrap })
+  t.teardown(() => reader.close().then(() => copy.stop()))
+  const startAfter = async (time: string) => {
+    await copy.advance(time)
+    return (await reader.listOffsets([{ topic: 'orders', partition: 0 }], 'earliest'))[0].nextOffset
+  }
+  t.strictSame([await startAfter('30m'), await startAfter('31m')], [0, 1])
 })

@@ -29,12 +29,12 @@ export interface CleaningPlan {
   readonly isNeeded: boolean
 }
 
-/** Plans the next compaction of a log. Returns undefined if there is nothing to compact. */
-export function planCleaning(log: CompactedLog, now: Timestamp): CleaningPlan | undefined {
+/** Plans the next compaction, if a log has dirty segments. `past` returns the timestamp of a record of an age. */
+export function planCleaning(log: CompactedLog, past: (ageMs: Millis) => Timestamp): CleaningPlan | undefined {
   const { cleanedTo, segments } = log
   const isDirty = (segment: LogSegment): boolean => segment.endOffset > cleanedTo
   const isTooYoung = (segment: LogSegment): boolean =>
-    log.minCompactionLagMs > 0 && segment.maxTimestamp > now - log.minCompactionLagMs
+    log.minCompactionLagMs > 0 && segment.maxTimestamp > past(log.minCompactionLagMs)
   const closed = segments.slice(0, -1)
   const end = closed.findIndex(
     (segment) => segment.endOffset > log.lastStableOffset || (isDirty(segment) && isTooYoung(segment)),
@@ -46,7 +46,7 @@ export function planCleaning(log: CompactedLog, now: Timestamp): CleaningPlan | 
   if (last === undefined || dirtyBytes === 0) return undefined
   const dirtyRatio = dirtyBytes / total
   const isOverdue = dirty.some(
-    ({ firstTimestamp }) => firstTimestamp > 0 && firstTimestamp < now - log.maxCompactionLagMs,
+    ({ firstTimestamp }) => firstTimestamp > 0 && firstTimestamp < past(log.maxCompactionLagMs),
   )
   const from = Math.max(cleanedTo, segments[0]?.baseOffset ?? 0)
   return { from, to: last.endOffset, dirtyRatio, isNeeded: isOverdue || dirtyRatio > log.minCleanableDirtyRatio }

@@ -78,10 +78,10 @@ export class Retention {
     const log = replica?.log
     if (log === undefined || partition.role !== 'leader' || !config.deletes) return
     if (this.#deps.backups?.suspendsCleanup(partition) === true) return
-    const { retentionMs, retentionBytes, segmentMs } = config
+    const { retentionMs, retentionBytes, segmentMs, savedPeriods } = config
     if (retentionMs < 0 && retentionBytes < 0) return
     const { clock } = this.#deps
-    const now = clock.past(0)
+    const now = clock.past(0, savedPeriods)
     const seen = this.#lastSeen(log, now)
     // The log rolls segments by record timestamps. A segment without timestamps is rolled here, by its observed age.
     const activeSince = seen.get(log.segments.at(-1)?.baseOffset ?? -1)?.since ?? now
@@ -91,7 +91,7 @@ export class Retention {
       retentionMs,
       retentionBytes,
       highWatermark,
-      now: clock.past(retentionMs) + retentionMs,
+      now: clock.past(retentionMs, savedPeriods) + retentionMs,
       lastWritten,
     })
     if (deletion === undefined) return

@@ -30,6 +30,7 @@ import type { TransactionJoins } from '../transactions/joins.ts'
 import { limitInheritedOffsets } from '../inherited-state/inherited-offsets.ts'
 import type { RepairQueries } from '../inherited-state/repair-queries.ts'
 import type { Turns } from '../../../io/turns.ts'
+import type { TimeSpan } from '../../../common/data-age.ts'
 
 /** Options that are fixed at startup. */
 export interface GroupCoordinatorOptions {
@@ -39,6 +40,8 @@ export interface GroupCoordinatorOptions {
   readonly commitTimeoutMs: Millis
   /** `group.coordinator.append.linger.ms`. See `CoordinatorOptions.appendLingerMs` for the special values. */
   readonly appendLingerMs: Millis
+  /** The periods in which stored state has not aged. */
+  readonly savedPeriods?: readonly TimeSpan[] | undefined
 }
 
 /** Dependencies of the service. */
@@ -131,7 +134,7 @@ export class GroupCoordinatorService implements LocalGroupCoordinator {
     const { clock } = this.#deps
     const image = this.#image
     return {
-      now: { wallMs: clock.now(), monotonicMs: clock.monotonic() },
+      now: { wallMs: clock.now(), monotonicMs: clock.monotonic(), savedPeriods: this.#options.savedPeriods },
       topics: this.#topics,
       settingsOf: (groupId) => this.#options.settingsOf(groupId, image),
       hasRoomFor,

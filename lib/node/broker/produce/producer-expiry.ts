@@ -25,8 +25,9 @@ export class ProducerExpiry {
 
   #schedule(): Timer {
     return this.#clock.after(this.#options.producerExpirationCheckMs, () => {
-      const before = this.#clock.past(this.#options.producerExpirationMs)
-      for (const partition of this.#replicas.all()) partition.expireProducers(before)
+      const { producerExpirationMs } = this.#options
+      for (const partition of this.#replicas.all())
+        partition.expireProducers(this.#clock.past(producerExpirationMs, partition.config.savedPeriods))
       this.#timer = this.#schedule()
     })
   }

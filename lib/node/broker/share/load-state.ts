@@ -6,6 +6,7 @@ import { noState, type ShareKey, type ShareState } from '../../coordinator/share
 import { listOffset, type LookupDeps, specialTimestamps } from '../fetch/offsets.ts'
 import type { CallRouter } from './call-router.ts'
 import type { ShareSettings } from './types.ts'
+import { timestampOfAge } from '../../../common/data-age.ts'
 
 /** Dependencies of a load. */
 export interface LoadDeps extends LookupDeps {
@@ -45,7 +46,10 @@ export async function loadState(
 async function initialOffset(key: ShareKey, deps: LoadDeps): Promise<Offset> {
   const { clock, settingsOf } = deps
   const { initialOffset: initial, isolation } = settingsOf(key.groupId)
-  const timestamp = typeof initial === 'number' ? Math.max(0, clock.now() - initial) : specialTimestamps[initial]
+  const timestamp =
+    typeof initial === 'number'
+      ? Math.max(0, timestampOfAge(clock.now(), initial, deps.replicas.get(key)?.config.savedPeriods))
+      : specialTimestamps[initial]
   // The end is looked up first, so that a record that arrives between the two lookups is not skipped.
   const end = await listOffset(deps, key, specialTimestamps.latest, -1, isolation)
   const { error, offset } = await listOffset(deps, key, timestamp, -1, isolation)

@@ -35,9 +35,12 @@ import { transactionFormat } from './transaction-format.ts'
 import type { Markers, Participation, WriteMarkers } from './types.ts'
 import { isPrepared } from '../../coordinator/transactions/transaction.ts'
 import type { Turns } from '../../../io/turns.ts'
+import type { TimeSpan } from '../../../common/data-age.ts'
 
 /** Options that are fixed at startup. */
 export interface TransactionCoordinatorOptions {
+  /** The periods in which stored state has not aged. */
+  readonly savedPeriods?: readonly TimeSpan[] | undefined
   /**
    * Returns the broker's transaction configs and the level of `transaction.version`. It is called often, so it must be
    * cheap.
@@ -107,7 +110,7 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
         commitTimeoutMs,
         makeShard: createTransactionShard,
         context: () => ({
-          now: { wallMs: clock.now(), monotonicMs: clock.monotonic() },
+          now: { wallMs: clock.now(), monotonicMs: clock.monotonic(), savedPeriods: options.savedPeriods },
           settings: options.settingsOf(this.#image),
           firstIdAfterLoss: deps.firstIdAfterLoss(),
         }),

@@ -7,6 +7,7 @@ import { StepBudget } from '../step-budget.ts'
 import { abortAndFence } from './end.ts'
 import type { Operation } from './operation.ts'
 import { isPrepared } from './transaction.ts'
+import { timestampOfAge } from '../../../common/data-age.ts'
 
 /** Starts the periodic check for timed-out transactions, which runs while any transaction is open. */
 export function scheduleTimeoutCheck({ state, now, settings }: Operation): void {
@@ -20,7 +21,7 @@ function abortTimedOut(op: Operation): void {
   for (const [transactionalId, transaction] of op.transactions) {
     if (transaction.state !== 'Ongoing') continue
     const { producerId, startMs, timeoutMs, partitions } = transaction
-    if (startMs + timeoutMs >= op.now.wallMs) {
+    if (startMs >= timestampOfAge(op.now.wallMs, timeoutMs, op.now.savedPeriods)) {
       isAnyOpen = true
       continue
     }
@@ -44,7 +45,7 @@ export function scheduleExpirationCheck({ state, now, settings }: Operation): vo
 function removeUnused(op: Operation): void {
   op.state.expirationCheck = undefined
   const budget = new StepBudget()
-  const before = op.now.wallMs - op.settings.idExpirationMs
+  const before = timestampOfAge(op.now.wallMs, op.settings.idExpirationMs, op.now.savedPeriods)
   for (const [transactionalId, transaction] of op.transactions) {
     const isOpen = transaction.state === 'Ongoing' || isPrepared(transaction)
     if (isOpen || transaction.lastUpdateMs > before) continue

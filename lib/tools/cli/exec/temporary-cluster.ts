@@ -49,6 +49,7 @@ export async function startTemporaryCluster(dir: string, flags: TemporaryCluster
       // Imported here, so that the client loads while the nodes are starting.
       const { waitUntilReady } = await import('../../local-cluster/readiness.ts')
       await waitUntilReady(state, ids, ids, flags.timeout * 1000)
+      if (flags.from !== undefined) await (await import('../up/expiry-warning.ts')).warnAboutExpiredCopy(state)
       return state
     } catch (error) {
       await killNodes(dir)

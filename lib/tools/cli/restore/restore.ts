@@ -25,6 +25,8 @@ import { SchemaTransfer } from '../../common/schema-copies/schema-transfer.ts'
 import { planCopies } from '../../topic-changes/copy-plan.ts'
 import { readTopicStates } from '../../topic-changes/topic-states.ts'
 import type { Step } from '../../topic-changes/plan.ts'
+import { deletionText, expiredTopics, keepingAdvice } from '../shared/expired-records.ts'
+import { KafkaError } from '../../../client/errors.ts'
 
 /** Restores a backup or a dump, and returns the exit code. */
 export async function restore(source: string, flags: RestoreFlags): Promise<number | void> {
@@ -91,12 +93,24 @@ async function restoreDump(file: string, flags: RestoreFlags): Promise<number> {
       say(
         `Restored ${plural(counts.topics, 'topic')}, ${plural(counts.records, 'record')} and ${plural(groups, 'group')} in ${duration(performance.now() - startedAt)}.`,
       )
+    await warnAboutExpiry(cluster, Object.keys(header.topics), timeoutMs)
     const failures = Array.from(failed, ([group, error]) => {
       const { message } = failureOf(error)
       return failureOf(error).with({ message: `the offsets of group "${group}" were not restored: ${message}` })
     })
     return reportFailures(failures, flags)
   })
+}
+
+/** A dump keeps the timestamps of its records, so they may have expired since. */
+async function warnAboutExpiry(cluster: Cluster, topics: readonly string[], timeoutMs: number): Promise<void> {
+  try {
+    const expired = await expiredTopics(cluster, { topics }, timeoutMs)
+    if (expired.length > 0) say(`samsa: warning: ${deletionText(expired)}. ${keepingAdvice(expired)}`)
+  } catch (error) {
+    if (!(error instanceof KafkaError)) throw error
+    say(`samsa: warning: could not check whether records have expired: ${error.message}`)
+  }
 }
 
 /** Returns undefined if the dump restores its whole registry, with the original ids. */

@@ -1,17 +1,24 @@
 /** Copies cluster data to and from the directory of a saved cluster. */
-import { cp, rm } from 'node:fs/promises'
+import { cp, readFile, rm } from 'node:fs/promises'
 import { dataPath, securityPath } from '../../local-cluster/cluster-files.ts'
-import { type ClusterState, requireState, writeState } from '../../local-cluster/cluster-state.ts'
+import { type ClusterState, type NodeState, requireState, writeState } from '../../local-cluster/cluster-state.ts'
 import { writeFailure } from '../../common/failure.ts'
 import { restrictToOwner } from '../../../platform/files.ts'
 import { copyDataDirectory } from '../../local-cluster/node-copies.ts'
-import { requireSaved } from './saved-clusters.ts'
+import { markPath, requireSaved, type SavedMark } from './saved-clusters.ts'
+import { savedPeriodsOf, storeSavedPeriods } from '../../local-cluster/saved-periods.ts'
+import { withPeriod } from '../../../common/data-age.ts'
+import type { TopicId } from '../../../common/ids.ts'
 
 /**
- * Copies the data of all nodes. The state file is written last,
- * so that a cluster never exists without its data. Throws Failure.
+ * Copies the data of all nodes, and passes the copies to `prepare`. The state file is written last, so that a cluster
+ * never exists without its data. Throws Failure.
  */
-export async function copyCluster(from: ClusterState, dir: string): Promise<void> {
+export async function copyCluster(
+  from: ClusterState,
+  dir: string,
+  prepare?: (nodes: readonly NodeState[]) => Promise<void>,
+): Promise<void> {
   const nodes = from.nodes.map((node) => ({
     ...node,
     dataDir: dataPath(dir, node.id),
@@ -27,6 +34,7 @@ export async function copyCluster(from: ClusterState, dir: string): Promise<void
       await cp(securityPath(from.dir), securityPath(dir), { recursive: true })
       await restrictToOwner(securityPath(dir))
     }
+    await prepare?.(nodes)
     await writeState({ ...from, dir, nodes })
   } catch (error) {
     await Promise.all(nodes.map(({ dataDir }) => rm(dataDir, { recursive: true, force: true })))
@@ -40,6 +48,33 @@ export async function copyCluster(from: ClusterState, dir: string): Promise<void
  */
 export async function copySaved(name: string, dir: string): Promise<ClusterState> {
   const saved = await requireSaved(name)
-  await copyCluster(await requireState(saved.dir), dir)
+  const { period } = JSON.parse(await readFile(markPath(saved.dir), 'utf8')) as SavedMark
+  await copyCluster(await requireState(saved.dir), dir, async (nodes) => {
+    const { from, topicIds } = period ?? { from: Date.parse(saved.savedAt), topicIds: await sealCopies(nodes) }
+    await storeSavedPeriods(nodes, withPeriod(await savedPeriodsOf(nodes), { from, to: Date.now(), topicIds }))
+  })
   return requireState(dir)
+}
+
+/**
+ * Seals the copied directories, and returns the topics that have records. A corrupt directory is left as it is, because
+ * users save clusters to reproduce faults.
+ */
+export async function sealCopies(
+  nodes: readonly Pick<NodeState, 'id' | 'dataDir'>[],
+  onFailure?: (nodeId: number, error: unknown) => void,
+): Promise<readonly TopicId[]> {
+  const [{ sealCopy }, { isNodeDirectory }] = await Promise.all([
+    import('../../../node/start/disk/copied-data.ts'),
+    import('../../../node/start/disk/stopped-node.ts'),
+  ])
+  const topicIds = new Set<TopicId>()
+  for (const { id, dataDir } of nodes) {
+    try {
+      if (await isNodeDirectory(dataDir)) for (const topicId of await sealCopy(dataDir)) topicIds.add(topicId)
+    } catch (error) {
+      onFailure?.(id, error)
+    }
+  }
+  return [...topicIds]
 }

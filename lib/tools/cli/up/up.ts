@@ -38,6 +38,8 @@ import { discardFailedSettings, type Start } from './failed-settings.ts'
 import { reportParentCluster, reportRunningNodes, reportOtherTarget, reportUnboundAddress } from './surroundings.ts'
 import { flushPath } from '../../../platform/durable-files.ts'
 import { rememberLocalCluster } from '../target/local-folders.ts'
+import { lastWriteOf } from '../../local-cluster/saved-periods.ts'
+import type { Timestamp } from '../../../common/ids.ts'
 
 /** Starts the nodes that are not running, waits until all are ready, and shows the cluster. */
 export async function up(flags: UpFlags): Promise<number> {
@@ -73,7 +75,14 @@ export async function up(flags: UpFlags): Promise<number> {
   return finish(await launch())
 }
 
-type Launch = Start & { readonly isNew: boolean }
+interface Launch extends Start {
+  readonly isNew: boolean
+  /** The time of the last write, if all nodes of an existing cluster were down. */
+  readonly lastWrite: Timestamp | undefined
+}
+
+/** Nodes check for expired records after 30 seconds, so a shorter stop is like a running cluster. */
+const minStopMs = 30_000
 
 /** Waits until the nodes are ready, applies the topics file, and shows the cluster. */
 async function finishStart(
@@ -83,7 +92,7 @@ async function finishStart(
   applyTopics: ((dir: string, timeout: number) => Promise<number>) | undefined,
 ): Promise<number> {
   const dir = resolve(flags.dir)
-  const { state, started, isNew } = start
+  const { state, started, isNew, lastWrite } = start
   await rememberLocalCluster(dir)
   await reportRunningNodes(state, started)
   const ids = state.nodes.map(({ id }) => id)
@@ -98,6 +107,9 @@ async function finishStart(
     if (state.nodes.some(({ wasReady }) => !wasReady))
       await updateState(dir, (now) => withNodes(now, ids, () => ({ wasReady: true })))
     await losses?.warnAboutLoss(state, started)
+    if (flags.from !== undefined) await (await import('./expiry-warning.ts')).warnAboutExpiredCopy(state)
+    else if (lastWrite !== undefined && Date.now() - lastWrite > minStopMs)
+      await (await import('./expiry-warning.ts')).warnAboutExpiry(state, lastWrite)
   }
   const exitCode = (await applyTopics?.(flags.dir, flags.timeout)) ?? exit.ok
   // After a failure, a waiting producer would create the rejected topic with the wrong partition count.
@@ -137,6 +149,7 @@ async function startDownNodes(dir: string, flags: UpFlags): Promise<Launch> {
   const stored = flags.from === undefined ? previous : await copyOfSaved(flags.from, previous, flags)
   const running = new Set((await findProcesses({ dir, nodes: stored?.nodes ?? [] })).keys())
   await waitForKilledNodes((stored?.nodes ?? []).filter(({ id }) => !running.has(id)))
+  const lastWrite = running.size === 0 ? await lastWriteOf(previous?.nodes ?? []) : undefined
   const existing = stored === undefined ? undefined : await existingCluster(stored, running, flags)
   if (existing !== undefined && running.size === 0) rejectLostQuorum(existing, flags)
   const planned = existing === undefined ? await newCluster(dir, flags) : await changedCluster(existing, running, flags)
@@ -149,7 +162,7 @@ async function startDownNodes(dir: string, flags: UpFlags): Promise<Launch> {
   const down = state.nodes
     .filter(({ id }) => !running.has(id) && (flags.only?.includes(id) ?? true))
     .map(({ id }) => id)
-  const start = { before: existing, state, started: down, isNew: previous === undefined }
+  const start = { before: existing, state, started: down, isNew: previous === undefined, lastWrite }
   if (down.length === 0) return start
   // The machine may have lost the address of an earlier --host.
   await checkAddresses(state)

@@ -142,7 +142,7 @@ class History {
     const lags = { minCompactionLagMs: 0, maxCompactionLagMs: Number.MAX_SAFE_INTEGER, minCleanableDirtyRatio: 0.1 }
     return planCleaning(
       { segments, cleanedTo, lastStableOffset: Math.min(this.committed, this.log.storedEndOffset), ...lags },
-      this.now,
+      (ageMs) => this.now - ageMs,
     )
   }
 

@@ -105,7 +105,7 @@ t.test('the compaction plan covers only the dirty segments that are eligible for
     maxCompactionLagMs: Number.MAX_SAFE_INTEGER,
     minCleanableDirtyRatio: 0.5,
   }
-  const plan = (change: Partial<CompactedLog>) => planCleaning({ ...log, ...change }, now)
+  const plan = (change: Partial<CompactedLog>) => planCleaning({ ...log, ...change }, (ageMs) => now - ageMs)
   t.strictSame(plan({}), { from: 0, to: 30, dirtyRatio: 1, isNeeded: true }, 'everything below the active segment')
   t.strictSame(
     plan({ cleanedTo: 20 }),
@@ -126,7 +126,11 @@ t.test('the compaction plan covers only the dirty segments that are eligible for
     { from: 15, to: 30, dirtyRatio: 2 / 3, isNeeded: true },
     'after a full map, the dirty range starts inside a segment',
   )
-  t.equal(planCleaning({ ...log, segments: segments([100, 4000]) }, now), undefined, 'only the active segment')
+  t.equal(
+    planCleaning({ ...log, segments: segments([100, 4000]) }, (ageMs) => now - ageMs),
+    undefined,
+    'only the active segment',
+  )
 })
 
 t.test('the offset map returns the last offset of each key within its memory limit', async (t) => {

@@ -128,7 +128,7 @@ class History {
         maxCompactionLagMs: Number.MAX_SAFE_INTEGER,
         minCleanableDirtyRatio: 0,
       },
-      this.#now,
+      (ageMs) => this.#now - ageMs,
     )
     if (plan === undefined) return
     const target = {

@@ -36,6 +36,7 @@ const suggested: Readonly<Record<string, { readonly test: string; readonly files
       'tools/cli/group/reset-plan.ts',
       'tools/cli/restore/group-offsets.ts',
       'tools/cli/shared/group-failure.ts',
+      'tools/cli/up/expiry-warning.ts',
       'tools/connect/lost-offsets.ts',
       'tools/streams/worker/lost-offsets.ts',
     ],

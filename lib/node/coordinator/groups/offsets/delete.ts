@@ -15,6 +15,8 @@ import { isOfTopic } from './fetch.ts'
 import type { OfGroup } from './partition-map.ts'
 import type { PendingByProducer } from './pending.ts'
 import { retainMarker } from '../../../../common/retained-offsets.ts'
+import { timestampOfAge } from '../../../../common/data-age.ts'
+import type { Now } from '../../shard.ts'
 
 /** The number of groups that one operation checks after topics are deleted. */
 const maxGroupsPerStep = 2000
@@ -47,13 +49,12 @@ export function expireOffsets(op: Operation, group: Group, limit: number): numbe
   const { groupId, expiryBase } = group
   if (expiryBase.kind === 'never' || op.offsets.isEmpty(groupId)) return 0
   const retentionMs = op.settingsOf(groupId).offsetsRetentionMs
-  const { wallMs } = op.now
   const offsets = op.offsets.of(groupId)
   const topics = Array.from(offsets.keys()).filter((topic) => !group.isSubscribedTo(topic))
   // The marker also applies to a group with members, because a member that is still joining has no subscription yet.
   if (topics.length === 0 || isRetained(offsets)) return 0
   const isExpired = (offset: CommittedOffset, topic: string, partition: number): boolean =>
-    hasExpired(offset, expiryBase, retentionMs, wallMs) && !op.offsets.pending.has(groupId, topic, partition)
+    hasExpired(offset, expiryBase, retentionMs, op.now) && !op.offsets.pending.has(groupId, topic, partition)
   return deleteWhere(op, groupId, offsets, topics, limit, isExpired)
 }
 
@@ -68,15 +69,17 @@ function isRetained(offsets: OfGroup<CommittedOffset>): boolean {
  * committed, whichever is later. Otherwise, an offset that an administrator sets for a stopped group could expire
  * immediately.
  */
-function hasExpired(offset: CommittedOffset, base: ExpiryBase, retentionMs: Millis, now: Timestamp): boolean {
-  if (offset.expireTimestamp !== -1) return now >= offset.expireTimestamp
+function hasExpired(offset: CommittedOffset, base: ExpiryBase, retentionMs: Millis, now: Now): boolean {
+  const { commitTimestamp, expireTimestamp } = offset
+  const past = (ageMs: Millis): Timestamp => timestampOfAge(now.wallMs, ageMs, now.savedPeriods)
+  if (expireTimestamp !== -1) return commitTimestamp <= past(expireTimestamp - commitTimestamp)
   switch (base.kind) {
     case 'never':
       return false
     case 'commit':
-      return now - offset.commitTimestamp >= retentionMs
+      return commitTimestamp <= past(retentionMs)
     case 'emptySince':
-      return now - Math.max(base.timestamp, offset.commitTimestamp) >= retentionMs
+      return Math.max(base.timestamp, commitTimestamp) <= past(retentionMs)
     default:
       return unreachable(base)
   }

@@ -1,0 +1,28 @@
+/** The file in which a copy of a saved cluster keeps the periods for which it was saved. Earlier releases ignore it. */
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { SavedPeriod } from '../../../common/data-age.ts'
+import { messageOf } from '../../../common/errors.ts'
+import { StartError } from '../../../common/start-error.ts'
+
+/** Returns the path of the file in a data directory. */
+export function savedPeriodsPath(dataDir: string): string {
+  return join(dataDir, 'samsa-saved-periods')
+}
+
+/** Reads the periods. Throws StartError if the file is unreadable, because retention would then delete records. */
+export async function readSavedPeriods(dataDir: string): Promise<readonly SavedPeriod[]> {
+  const path = savedPeriodsPath(dataDir)
+  try {
+    const periods = JSON.parse(await readFile(path, 'utf8')) as readonly SavedPeriod[]
+    if (!periods.every(({ from, to, topicIds }) => from < to && Array.isArray(topicIds)))
+      throw new Error('a period is not valid')
+    return periods
+  } catch (cause) {
+    if (['ENOENT', 'ENOTDIR'].includes((cause as NodeJS.ErrnoException).code ?? '')) return []
+    throw new StartError(
+      `cannot read ${path}: ${messageOf(cause)}.\n  Copy it from another node. If you delete it, the time for which the cluster was saved counts towards retention.`,
+      { cause },
+    )
+  }
+}
