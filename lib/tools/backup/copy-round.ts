@@ -7,9 +7,10 @@ import { partitionKey } from '../../common/ids.ts'
 import { forEachLimited } from '../../io/concurrency.ts'
 import { backupRead } from '../../protocol/schemas/10041-backup-read.ts'
 import { exit, Failure } from '../common/failure.ts'
-import { type Cut, type CutPartition, reasonOf, savedTopics } from './cut.ts'
+import { type Cut, reasonOf } from './cut.ts'
 import type { ExtentWriter } from './extents.ts'
-import { type SavedTopic, sizeOf } from './manifest.ts'
+import { withoutRange } from './gaps.ts'
+import { emptyPartition, type SavedPartition, type SavedTopic, sizeOf } from './manifest.ts'
 import { PartitionCopy } from './partition-copy.ts'
 
 const concurrentBrokers = 3
@@ -18,11 +19,32 @@ const maxPartitionsPerRead = 512
 /** Called after each read. The next read waits for the result. */
 type Copied = (records: number, bytes: number) => Promise<void>
 
+type Copy = Pick<PartitionCopy, 'saved'>
+
+/**
+ * Keeps the earlier records of an offline partition, and marks everything after them as missing. That includes the
+ * earlier tail, because it lacks the transactions that were open then, and they may have committed since.
+ */
+function offlineCopy(earlier: SavedPartition = emptyPartition): Copy {
+  const { copiedTo } = earlier
+  const gaps = withoutRange(earlier.gaps, copiedTo, Infinity) ?? []
+  return {
+    saved: {
+      ...earlier,
+      endOffset: copiedTo,
+      tail: [],
+      gaps: [...gaps, { from: copiedTo, to: null, reason: 'offline' }],
+    },
+  }
+}
+
 /** One attempt to complete a backup. */
 export class CopyRound {
   readonly #cut: Cut
   readonly #writer: ExtentWriter
-  readonly #topics: readonly (Omit<SavedTopic, 'partitions'> & { readonly copies: readonly PartitionCopy[] })[]
+  readonly #topics: readonly (Omit<SavedTopic, 'partitions'> & { readonly copies: readonly Copy[] })[]
+  /** The copies of the partitions that are online. */
+  readonly #active: readonly PartitionCopy[]
   /** An estimate of the bytes to copy. */
   readonly expectedBytes: number
   #obstacle: string | undefined
@@ -31,16 +53,19 @@ export class CopyRound {
     const earlierById = new Map(earlier.map(({ topicId, partitions }) => [topicId, partitions]))
     this.#cut = cut
     this.#writer = writer
-    this.#topics = savedTopics(cut.metadata).map(({ name, topicId, replicas, configs, leaders }) => {
+    this.#topics = cut.topics.map(({ name, topicId, replicas, configs, leaders }) => {
       const copies = leaders.map((_, partition) => {
-        const offsets = cut.partitions.get(partitionKey({ topicId, partition })) as CutPartition
-        return new PartitionCopy(`${name}/${partition}`, offsets, earlierById.get(topicId)?.[partition])
+        const offsets = cut.partitions.get(partitionKey({ topicId, partition }))
+        const saved = earlierById.get(topicId)?.[partition]
+        return offsets === undefined ? offlineCopy(saved) : new PartitionCopy(`${name}/${partition}`, offsets, saved)
       })
       return { name, topicId, replicas, configs, copies }
     })
-    this.expectedBytes = this.#topics
-      .flatMap(({ copies }) => copies)
-      .reduce((sum, copy) => sum + Math.max(0, copy.cut.sizeBytes - sizeOf(copy.saved.extents).bytes), 0)
+    this.#active = this.#topics.flatMap(({ copies }) => copies.filter((copy) => copy instanceof PartitionCopy))
+    this.expectedBytes = this.#active.reduce(
+      (sum, copy) => sum + Math.max(0, copy.cut.sizeBytes - sizeOf(copy.saved.extents).bytes),
+      0,
+    )
   }
 
   /** The records that were passed to the writer so far. */
@@ -48,7 +73,7 @@ export class CopyRound {
     return this.#topics.map(({ copies, ...topic }) => ({ ...topic, partitions: copies.map(({ saved }) => saved) }))
   }
 
-  /** Returns undefined if all records were copied, and otherwise the reason why a new cut is needed. */
+  /** Returns undefined if all readable records were copied, and otherwise the reason why a new cut is needed. */
   async run(copied: Copied): Promise<string | undefined> {
     const { connections } = this.#cut
     // Empty reads keep the cut from expiring. Their errors are ignored, because the next real read would fail too.
@@ -69,9 +94,9 @@ export class CopyRound {
     return this.#obstacle
   }
 
-  /** Throws Failure unless every copy covers exactly the offsets that its partition has in the cut. */
+  /** Throws Failure unless every copy, with its gaps, covers exactly the offsets that its partition has in the cut. */
   #requireComplete(): void {
-    for (const { name, cut, saved } of this.#topics.flatMap(({ copies }) => copies)) {
+    for (const { name, cut, saved } of this.#active) {
       if (saved.startOffset === cut.startOffset && saved.endOffset === cut.endOffset) continue
       const [has, needs] = [saved, cut].map(({ startOffset, endOffset }) => `${startOffset} to ${endOffset}`)
       throw new Failure(exit.failed, `the copy of ${name} covers the offsets ${has}, but the partition has ${needs}.`, {
@@ -81,7 +106,7 @@ export class CopyRound {
   }
 
   async #copyFrom(connection: Connection, copied: Copied): Promise<void> {
-    const queue = this.#topics.flatMap(({ copies }) => copies.filter(({ cut }) => cut.connection === connection))
+    const queue = this.#active.filter(({ cut }) => cut.connection === connection)
     // Brokers suspend a partition's retention until it is copied, so copy the small partitions first.
     queue.sort((a, b) => a.cut.sizeBytes - b.cut.sizeBytes)
     let count = maxPartitionsPerRead
@@ -92,7 +117,15 @@ export class CopyRound {
       for (const [index, copy] of queue.splice(0, results.length).entries()) {
         const result = results[index] as (typeof results)[number]
         const error = errorName(result.errorCode)
-        if (error === 'NONE') await copied(copy.add(result, this.#writer), result.batches.length)
+        if (error === 'NONE') {
+          const records = copy.add(result, this.#writer)
+          if (records === undefined) {
+            // The broker may have released the partition after this read, so the new copy needs a new cut.
+            this.#obstacle ??= `a gap of ${copy.name} is readable again, so that partition is copied again`
+            continue
+          }
+          await copied(records, result.batches.length)
+        } else if (error === 'KAFKA_STORAGE_ERROR') copy.skip(result.errorMessage, this.#writer)
         else if (error === 'OFFSET_OUT_OF_RANGE' && copy.position.continuesAt >= 0) copy.restart()
         else {
           this.#obstacle ??= result.errorMessage ?? error

@@ -29,10 +29,27 @@ export interface Extent extends ByteRange {
   readonly summary?: ExtentSummary
 }
 
+/** Offsets of a partition whose records a backup lacks. */
+export interface MissingRange {
+  readonly from: Offset
+  /** The offset after the range, or null if the end of the partition is unknown. */
+  readonly to: Offset | null
+  /** Either the leader could not read the range, or no broker served the partition. */
+  readonly reason: 'unreadable' | 'offline'
+}
+
+/** A missing range, with its partition. */
+export interface Gap extends MissingRange {
+  readonly topic: string
+  readonly partition: number
+}
+
 /** The committed records of a partition that a later backup can continue. */
 export interface CopiedRecords {
   readonly extents: readonly Extent[]
-  /** The offset from which the copy is complete. A restore ignores the records below it. */
+  /** The missing ranges, in the order of their offsets. No extent spans one of them. */
+  readonly gaps?: readonly MissingRange[] | undefined
+  /** The offset at which the copy starts. A restore ignores the records below it. */
   readonly startOffset: Offset
   /** The offset up to which the log was copied. No transaction was open there. */
   readonly copiedTo: Offset
@@ -42,7 +59,7 @@ export interface CopiedRecords {
 
 /** A partition at the time of a backup. */
 export interface SavedPartition extends CopiedRecords {
-  /** The offset up to which the copy is complete, including its tail. */
+  /** The offset at which the copy ends, including its tail. */
   readonly endOffset: Offset
   /** The records after `copiedTo`, without open transactions. The next backup copies this range again. */
   readonly tail: readonly Extent[]
@@ -68,7 +85,6 @@ export interface SavedOffset {
 
 /** The records that a run has stored so far. An interrupted run leaves this file for the next one. */
 export interface Checkpoint {
-  readonly format: 1
   /** Absent if version 0.4.0 wrote the file, in which case a copy may begin above its start offset. */
   readonly hasCheckedRanges?: true
   readonly clusterId: string
@@ -77,9 +93,13 @@ export interface Checkpoint {
   /** The number of the backup. */
   readonly id: number
   readonly topics: readonly SavedTopic[]
+  /** The offline partitions of internal topics, which store the state of groups and transactions. */
+  readonly internalGaps?: readonly Gap[] | undefined
+  /** The topics that the user has excluded. */
+  readonly excludedTopics?: readonly string[] | undefined
 }
 
-/** A complete backup. */
+/** A finished backup. */
 export interface Manifest extends Checkpoint {
   /** The time of the cut. */
   readonly time: string
@@ -87,7 +107,15 @@ export interface Manifest extends Checkpoint {
   readonly shareOffsets: readonly SavedOffset[]
   readonly settings: ExportedSettings
   readonly topicDefaults?: Configs | undefined
+  /** Whether clients had ever used transactions in the cluster. Absent if version 0.8.0 or earlier wrote the file. */
+  readonly hasTransactions?: boolean
 }
+
+/**
+ * The values of a file's `format` field. Versions up to 0.8.0 reject every format but the first, so they cannot restore
+ * or continue a partial backup as if it were complete, or prune a complete backup in its favour.
+ */
+const formats = { complete: 1, partial: 2 } as const
 
 export const checkpointName = 'backups/unfinished.json.gz'
 
@@ -98,7 +126,7 @@ export function manifestName(id: number): string {
   return `backups/${String(id).padStart(6, '0')}.json.gz`
 }
 
-/** Returns the numbers of the complete backups, in ascending order. */
+/** Returns the numbers of the finished backups, in ascending order. */
 export async function listBackupIds(store: ObjectStore): Promise<readonly number[]> {
   const ids = (await store.list('backups')).flatMap(({ name }) => /^backups\/(\d{6,})\.json\.gz$/.exec(name)?.[1] ?? [])
   return ids.map(Number).sort((a, b) => a - b)
@@ -116,16 +144,16 @@ export async function requireBackupIds(store: ObjectStore, wanted?: number): Pro
 }
 
 export function encodeManifest(manifest: Checkpoint): readonly Buffer[] {
-  return [gzipSync(JSON.stringify(manifest), { level: 1 })]
+  const format = isComplete(manifest) ? formats.complete : formats.partial
+  return [gzipSync(JSON.stringify({ ...manifest, format }), { level: 1 })]
 }
 
 /** Reads a manifest or a checkpoint. Returns undefined if it is missing or corrupt. Throws Failure. */
 export async function readIfIntact<T extends Checkpoint>(store: ObjectStore, name: string): Promise<T | undefined> {
   const bytes = await store.get(name)
-  let document: T
   try {
-    document = JSON.parse(gunzipSync(bytes ?? '').toString()) as T
-    if (!(document.format > 1))
+    const document = JSON.parse(gunzipSync(bytes ?? '').toString()) as T & { readonly format: number }
+    if (!(document.format > formats.partial))
       return extentsOf(document).every(({ object }) => dataName.test(object)) ? document : undefined
   } catch {
     return undefined
@@ -140,6 +168,29 @@ export async function readManifest(store: ObjectStore, id: number): Promise<Mani
   throw new Failure(exit.failed, `${manifestName(id)} in ${store.location} is corrupt, so backup ${id} is unusable.`, {
     advice: 'Replace that file with an intact copy, or delete it. Other backups do not depend on it.',
   })
+}
+
+/** Returns the gaps of a backup, including those in internal topics. */
+export function gapsOf({ topics, internalGaps = [] }: Pick<Checkpoint, 'topics' | 'internalGaps'>): readonly Gap[] {
+  const inTopics = topics.flatMap(({ name: topic, partitions }) =>
+    partitions.flatMap(({ gaps = [] }, partition) => gaps.map((range) => ({ topic, partition, ...range }))),
+  )
+  return [...inTopics, ...internalGaps]
+}
+
+/** Whether a backup has neither gaps nor excluded topics. */
+export function isComplete(backup: Checkpoint): boolean {
+  return gapsOf(backup).length === 0 && (backup.excludedTopics ?? []).length === 0
+}
+
+/** The copy of a partition that has no records. */
+export const emptyPartition: SavedPartition = {
+  extents: [],
+  tail: [],
+  startOffset: 0,
+  copiedTo: 0,
+  endOffset: 0,
+  history: '',
 }
 
 /** Returns the extents of a partition, in the order of their offsets. */

@@ -3,12 +3,15 @@ import type { Timestamp } from '../../common/ids.ts'
 import { ranges } from '../../common/quantities.ts'
 import { forEachLimited } from '../../io/concurrency.ts'
 import { exit, Failure } from '../common/failure.ts'
-import { listedFaults } from './extents.ts'
+import { type ExtentFault, listedFaults } from './extents.ts'
 import { withLock } from './lock.ts'
 import {
   checkpointName,
   dataName,
+  type Extent,
   extentsOf,
+  gapsOf,
+  isComplete,
   manifestName,
   readIfIntact,
   readManifest,
@@ -18,7 +21,7 @@ import { listReaders } from './readers.ts'
 import type { Reporter } from './reporter.ts'
 import { isOutOfSpace, type ObjectStore, type StoredObject } from './stores/object-store.ts'
 
-/** A backup stays if it is among the newest `count`, or was taken at or after `since`. */
+/** A backup stays if it is among the newest `count`, was taken at or after `since`, or has data that newer ones lack. */
 export interface KeptBackups {
   readonly count: number
   readonly since: Timestamp
@@ -49,14 +52,16 @@ export async function planPruning(
   const readers = await listReaders(store)
   const unfinished = await readIfIntact(store, checkpointName)
   const used = new Set(extentsOf(unfinished ?? { topics: [] }).map(({ object }) => object))
+  const fallbacks = await findFallbacks(store, ids, faultOf)
   const kept: number[] = []
   for (const [index, id] of ids.entries()) {
     const isNewest = index >= ids.length - count
-    if (!isNewest && since === Infinity && !readers.ids.has(id)) continue
+    const reason = readers.ids.has(id) ? 'a restore is reading it' : fallbacks.get(id)
+    if (!isNewest && since === Infinity && reason === undefined) continue
     const manifest = await readManifest(store, id)
     if (!isNewest && Date.parse(manifest.time) < since) {
-      if (!readers.ids.has(id)) continue
-      warn(`backup ${id} is kept, because a restore is reading it.`)
+      if (reason === undefined) continue
+      warn(`backup ${id} is kept, because ${reason}.`)
     }
     kept.push(id)
     for (const extent of extentsOf(manifest)) {
@@ -71,6 +76,25 @@ export async function planPruning(
   return withObjects({ kept, deleted: ids.filter((id) => !kept.includes(id)) }, objects)
 }
 
+/**
+ * Returns the last complete backup, with the reason to keep it. If later backups exclude topics, it also returns the
+ * last one of those that has no gaps. Backups with missing objects do not count.
+ */
+async function findFallbacks(
+  store: ObjectStore,
+  ids: readonly number[],
+  faultOf: (extent: Extent) => ExtentFault | undefined,
+): Promise<ReadonlyMap<number, string>> {
+  const fallbacks = new Map<number, string>()
+  for (const id of ids.toReversed()) {
+    const backup = await readIfIntact(store, manifestName(id))
+    if (backup === undefined || gapsOf(backup).length > 0 || extentsOf(backup).some(faultOf)) continue
+    if (isComplete(backup)) return fallbacks.set(id, 'it is the last complete backup')
+    if (fallbacks.size === 0) fallbacks.set(id, 'it is the last backup without gaps')
+  }
+  return fallbacks
+}
+
 function withObjects(
   { kept, deleted }: Pick<PrunePlan, 'kept' | 'deleted'>,
   objects: readonly StoredObject[],
@@ -78,7 +102,7 @@ function withObjects(
   return { kept, deleted, objects, bytes: objects.reduce((sum, object) => sum + object.bytes, 0) }
 }
 
-/** Deletes old backups. After an interruption, every listed backup is still complete. Throws Failure. */
+/** Deletes old backups. After an interruption, every listed backup still has its objects. Throws Failure. */
 export async function pruneBackups(store: ObjectStore, keep: KeptBackups, reporter: Reporter): Promise<PrunePlan> {
   // Check for backups first, because taking the lock would create the folder if its name is misspelled.
   await requireBackupIds(store)

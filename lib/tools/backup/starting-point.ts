@@ -9,6 +9,7 @@ import { mayFollow } from './incarnation.ts'
 import {
   type Checkpoint,
   checkpointName,
+  emptyPartition,
   listBackupIds,
   manifestName,
   readIfIntact,
@@ -40,7 +41,7 @@ export async function startingPoint(job: Destination, cluster: ExportedMetadata)
   if (latest !== undefined && !mayFollow(latest, cluster)) throw otherCluster(store, latest, cluster)
   const checkpoint = await readIfIntact(store, checkpointName)
   const earlier = checkpoint?.id === id && mayFollow(checkpoint, cluster) ? checkpoint : latest
-  const start = { format: 1, hasCheckedRanges: true, clusterId: cluster.clusterId, id } as const
+  const start = { hasCheckedRanges: true, clusterId: cluster.clusterId, id } as const
   if (isFull || earlier === undefined) return { ...start, lineage: cluster.lineage, topics: [] }
   const topics = await withoutLostObjects(job, earlier.topics)
   return {
@@ -68,7 +69,7 @@ async function withoutLostObjects({ store, warn }: Destination, topics: readonly
       const lost = partition.extents.find(faultOf)
       if (lost === undefined) return partition
       warn(`${lost.object} is ${faultOf(lost)}, so ${topic.name}/${index} is copied again.`)
-      return { ...partition, extents: [], copiedTo: 0 }
+      return emptyPartition
     }),
   }))
 }

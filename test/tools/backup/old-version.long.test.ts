@@ -47,7 +47,7 @@ t.test('a new backup continues the old ones, and adds the records that they lack
   t.equal(copiedBytes, bytes / 2, 'only the orders are copied')
 
   await json(`backup prune ${location} --keep 1`)
-  const target = await start(t)
+  const target = await start(t, { set: withAuthorizer })
   await target.json(`restore ${location}`)
   t.strictSame([await target.values('events'), await target.values('orders')], [all, all])
 })

@@ -93,6 +93,43 @@ t.test('settings do not return to a cluster that is in use, unless a flag asks f
   t.equal((await other.run(`restore ${location} --settings only --topic orders`)).code, 2)
 })
 
+t.test('group configs are validated against the restored topics and cluster configs', async (t) => {
+  const optIn = { 'errors.deadletterqueue.group.enable': true }
+  const topics = { 'failed.jobs': { partitions: 1, config: optIn } }
+  const set = { 'group.consumer.max.session.timeout.ms': 90_000 }
+  const [node, same, stricter, folder] = await Promise.all([
+    start(t, { topics, set }),
+    start(t, { set }),
+    start(t),
+    newLocation(t),
+  ])
+  await setCluster(node, { 'errors.deadletterqueue.topic.name.prefix': 'failed.' })
+  const accepted = { 'errors.deadletterqueue.topic.name': 'failed.jobs', 'share.auto.offset.reset': 'earliest' }
+  await node.admin.alterConfigs(
+    { type: 'group', name: 'workers' },
+    { ...accepted, 'consumer.session.timeout.ms': '90000' },
+  )
+  await node.json(`backup ${folder}`)
+
+  const preview = await same.json(`restore ${folder} --dry-run`)
+  t.strictSame(
+    [preview.warnings, preview.notChecked.at(-1)],
+    [[], 'whether the restored cluster accepts the configs of groups'],
+  )
+  await same.json(`restore ${folder}`)
+  t.strictSame(await settingsOf(same), await settingsOf(node))
+
+  for (const flags of ['', ' --settings only --dry-run']) {
+    const { code, json } = await stricter.run(`restore ${folder}${flags} --json`)
+    t.equal(code, 1)
+    assertMatch(t, json().omittedSettings, [
+      /^the config consumer.session.timeout.ms of group "workers" is not restored/,
+    ])
+  }
+  t.strictSame((await settingsOf(stricter)).groupConfigs, [{ groupId: 'workers', configs: accepted }])
+  t.equal((await stricter.producer.send('failed.jobs', { value: 'x' })).offset, 0, 'the restore has finished')
+})
+
 t.test('a restored tombstone gets a new delete horizon', async (t) => {
   const config = { ...compacted, 'delete.retention.ms': '1h' }
   const [node, folder] = await Promise.all([

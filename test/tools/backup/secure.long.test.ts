@@ -60,7 +60,7 @@ t.test('the new cluster has the same settings, and its own administrator', async
   assertMatch(t, await run(`consume orders --exit-at-end --dir ${target.dir}`), { code: 0, out: /^first order\n/ })
 
   assertMatch(t, await (await start(t)).run(`restore ${location}`), {
-    code: 0,
+    code: 1,
     out: containing('this cluster has no authorizer'),
   })
 })

@@ -93,13 +93,22 @@ export async function backUp(
   location: string,
   beforePut: (name: string) => unknown = () => {},
   checkpointMs = Infinity,
+  maxOutageMs = 60_000,
 ) {
   const store = new FolderStore(location)
   const put = store.put.bind(store)
   store.put = async (name, parts) => (await beforePut(name), put(name, parts))
   const { warnings, ...reporter } = collectWarnings()
   return {
-    ...(await createBackup({ cluster, store, timeoutMs: 60_000, isFull: false, checkpointMs, ...reporter })),
+    ...(await createBackup({
+      cluster,
+      store,
+      timeoutMs: 60_000,
+      isFull: false,
+      checkpointMs,
+      maxOutageMs,
+      ...reporter,
+    })),
     warnings,
   }
 }

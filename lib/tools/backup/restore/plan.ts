@@ -3,6 +3,8 @@ import type { ExportedMetadata } from '../../../common/backup.ts'
 import { plural } from '../../../common/quantities.ts'
 import { schemasTopic } from '../../../common/topic-names.ts'
 import { exportMetadata } from '../cut.ts'
+import { transactionsTopic } from '../gaps.ts'
+import { type Gap, gapsOf } from '../manifest.ts'
 import { topicSettings, type TopicSettings } from '../topic-settings.ts'
 import { requireObjects } from './batches.ts'
 import { type PlannedGroup, planGroups } from './groups.ts'
@@ -17,6 +19,8 @@ export interface RestorePlan {
   readonly topics: readonly PlannedTopic[]
   readonly groups: readonly PlannedGroup[]
   readonly settings: SettingsPlan
+  /** The gaps of the backup that affect this restore, with the original names of their topics. */
+  readonly gaps: readonly Gap[]
   /** An upper bound for the records of each topic that retention will delete right after the restore. */
   readonly expiredRecords: ReadonlyMap<string, number>
   /** The number of schema ids to skip, because clients may still use ids that were assigned after the backup. */
@@ -48,9 +52,22 @@ export async function planRestore(job: RestoreJob): Promise<RestorePlan> {
     topics,
     groups: planGroups(job),
     settings,
+    gaps: relevantGaps(job),
     expiredRecords,
     skippedSchemaIds: hasSchemas ? skippedSchemaIds : 0,
   }
+}
+
+function relevantGaps({ manifest, topics, includesGroups }: RestoreJob): readonly Gap[] {
+  if (topics.length === 0) return []
+  const restored = new Map(topics.map(({ originalName, partitions }) => [originalName, partitions]))
+  // A gap beyond a point in time matters only because it can hide the rest of a transaction.
+  const inTopics = gapsOf({ topics: manifest.topics }).filter(({ topic, partition, from }) => {
+    const end = restored.get(topic)?.[partition]?.endOffset
+    return end !== undefined && (from <= end || manifest.hasTransactions === true)
+  })
+  const internal = (manifest.internalGaps ?? []).filter(({ topic }) => includesGroups || topic === transactionsTopic)
+  return [...inTopics, ...internal]
 }
 
 /** Warns about topics whose writes will need fewer replicas than they did in the backup, or than the target demands. */

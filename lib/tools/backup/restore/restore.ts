@@ -8,28 +8,33 @@ import { writeRecords } from './records.ts'
 import { writeConfigs, writeSecurity } from './settings.ts'
 import { releaseTopics, reserveTopics } from './topics.ts'
 
-/** Makes the planned changes. `flags` select the same records in another run. Throws Failure and ClientError. */
-export async function executeRestore(job: RestoreJob, plan: RestorePlan, flags: string): Promise<void> {
+/**
+ * Makes the planned changes, and returns the plan without the changes that the cluster has rejected. `flags` select the
+ * same records in another run. Throws Failure and ClientError.
+ */
+export async function executeRestore(job: RestoreJob, plan: RestorePlan, flags: string): Promise<RestorePlan> {
   const { cluster, timeoutMs } = job
-  const { settings, skippedSchemaIds } = plan
+  const { skippedSchemaIds } = plan
   await reserveTopics(job, plan.topics)
   const reserved = plan.topics.length === 0 ? '' : 'The topics reject producers until the restore is finished. '
-  await withAdvice(`${reserved}Run it again with ${flags} to continue.`, async () => {
-    await writeConfigs(job, settings)
+  const settings = await withAdvice(`${reserved}Run it again with ${flags} to continue.`, async () => {
+    const written = await writeConfigs(job, plan.settings)
     await writeRecords(job)
     await writeOffsets(job, plan.groups)
-    await writeSecurity(job, settings)
+    await writeSecurity(job, written)
     await releaseTopics(job)
+    return written
   })
-  if (skippedSchemaIds === 0) return
-  await withAdvice(`All data is restored. Now run "samsa schema takeover --skip-ids ${skippedSchemaIds}".`, () =>
-    openBuiltInRegistry(cluster, timeoutMs).request('POST', `/v1/takeover?skipIds=${skippedSchemaIds}`),
-  )
+  if (skippedSchemaIds > 0)
+    await withAdvice(`All data is restored. Now run "samsa schema takeover --skip-ids ${skippedSchemaIds}".`, () =>
+      openBuiltInRegistry(cluster, timeoutMs).request('POST', `/v1/takeover?skipIds=${skippedSchemaIds}`),
+    )
+  return { ...plan, settings }
 }
 
-async function withAdvice(advice: string, work: () => Promise<unknown>): Promise<void> {
+async function withAdvice<T>(advice: string, work: () => Promise<T>): Promise<T> {
   try {
-    await work()
+    return await work()
   } catch (error) {
     const failure = failureOf(error)
     throw failure.with({ advice: [failure.advice ?? [], advice].flat().join('\n') })

@@ -1,18 +1,17 @@
 /** Chooses the cluster and group configs, users, ACLs and quotas that a restore adds or changes. It removes none. */
 import { listAcls } from '../../../client/admin/acls.ts'
-import { alterConfigs, type ConfigResource } from '../../../client/admin/configs.ts'
 import { ResponseError } from '../../../client/errors.ts'
 import { type Acl, aclKey, everyAcl } from '../../../common/acls.ts'
 import type { ExportedCredential, ExportedMetadata, ExportedQuotas, ExportedSettings } from '../../../common/backup.ts'
 import { plural } from '../../../common/quantities.ts'
 import { schemasTopic } from '../../../common/topic-names.ts'
-import { reasonOf } from '../cut.ts'
 import { isSameIncarnation } from '../incarnation.ts'
+import { checkConfigs } from './accepted-configs.ts'
 import { type ConfigDelta, configDeltas } from './config-deltas.ts'
 import type { RestoreJob } from './job.ts'
 
 /** The settings in which the backup differs from the target cluster. */
-export interface SettingsPlan {
+interface Differences {
   readonly clusterConfigs: readonly ConfigDelta[]
   readonly groupConfigs: readonly { readonly groupId: string; readonly configs: readonly ConfigDelta[] }[]
   readonly credentials: readonly ExportedCredential[]
@@ -20,7 +19,23 @@ export interface SettingsPlan {
   readonly acls: readonly Acl[]
 }
 
-const noChanges: SettingsPlan = { clusterConfigs: [], groupConfigs: [], credentials: [], quotas: [], acls: [] }
+/** The settings that a restore writes. */
+export interface SettingsPlan extends Differences {
+  /** A sentence for each selected setting that the target cluster cannot store. */
+  readonly omissions: readonly string[]
+  /** Whether the group configs still need to be validated, because that depends on earlier steps of the restore. */
+  readonly hasUncheckedGroups: boolean
+}
+
+const noChanges: SettingsPlan = {
+  clusterConfigs: [],
+  groupConfigs: [],
+  credentials: [],
+  quotas: [],
+  acls: [],
+  omissions: [],
+  hasUncheckedGroups: false,
+}
 
 /** Plans the settings, and warns about those that it leaves out. Throws ResponseError and ClientError. */
 export async function planSettings(job: RestoreJob, target: ExportedMetadata): Promise<SettingsPlan> {
@@ -35,21 +50,36 @@ export async function planSettings(job: RestoreJob, target: ExportedMetadata): P
       )
     return noChanges
   }
-  const clusterConfigs = await accepted(
-    job,
-    { type: 'broker', name: '' },
-    withoutLowerMinIsr(job, wanted.clusterConfigs),
-  )
-  const groupConfigs = []
-  for (const { groupId, configs } of wanted.groupConfigs)
-    groupConfigs.push({ groupId, configs: await accepted(job, { type: 'group', name: groupId }, configs) })
-  return {
-    clusterConfigs,
-    groupConfigs: groupConfigs.filter(({ configs }) => configs.length > 0),
+  const cluster = await checkConfigs(job, { type: 'broker', name: '' }, withoutLowerMinIsr(job, wanted.clusterConfigs))
+  const storesAcls = wanted.acls.length === 0 || (await hasAuthorizer(job))
+  const noAuthorizer = `this cluster has no authorizer, so it cannot store the ${plural(wanted.acls.length, 'ACL')} of the backup.`
+  const omissions = [...cluster.omissions, ...(storesAcls ? [] : [noAuthorizer])]
+  for (const omission of omissions) job.warn(omission)
+  const plan = {
+    clusterConfigs: cluster.configs,
+    groupConfigs: wanted.groupConfigs,
     credentials: withoutExistingUsers(job, wanted.credentials, target.settings),
     quotas: wanted.quotas,
-    acls: await storable(job, wanted.acls),
+    acls: storesAcls ? wanted.acls : [],
+    omissions,
+    hasUncheckedGroups: wanted.groupConfigs.length > 0,
   }
+  // The rules for group configs depend on the cluster's configs and topics, such as a dead-letter topic and its prefix.
+  return cluster.configs.length > 0 || job.topics.length > 0 ? plan : withCheckedGroups(job, plan)
+}
+
+/** Removes the group configs that the cluster now rejects, and warns about them. Throws like `planSettings`. */
+export async function withCheckedGroups(job: RestoreJob, plan: SettingsPlan): Promise<SettingsPlan> {
+  if (!plan.hasUncheckedGroups) return plan
+  const groupConfigs = []
+  const omissions = []
+  for (const { groupId, configs: wanted } of plan.groupConfigs) {
+    const checked = await checkConfigs(job, { type: 'group', name: groupId }, wanted)
+    if (checked.configs.length > 0) groupConfigs.push({ groupId, configs: checked.configs })
+    omissions.push(...checked.omissions)
+  }
+  for (const omission of omissions) job.warn(omission)
+  return { ...plan, groupConfigs, omissions: [...plan.omissions, ...omissions], hasUncheckedGroups: false }
 }
 
 /** Old settings could bring back revoked access, so by default they go only into a replacement of the cluster. */
@@ -61,7 +91,7 @@ function reasonToSkip({ topics, manifest }: RestoreJob, target: ExportedMetadata
   return other && `this cluster is in use: it has the topic "${other.name}"`
 }
 
-function differences(saved: ExportedSettings, current: ExportedSettings): SettingsPlan {
+function differences(saved: ExportedSettings, current: ExportedSettings): Differences {
   const groups = new Map(current.groupConfigs.map(({ groupId, configs }) => [groupId, configs]))
   const quotas = new Map(current.quotas.map(({ entity, values }) => [JSON.stringify(entity), values]))
   const keys = new Set(current.credentials.map(({ storedKey }) => storedKey))
@@ -79,7 +109,7 @@ function differences(saved: ExportedSettings, current: ExportedSettings): Settin
   }
 }
 
-function describeCounts({ clusterConfigs, groupConfigs, credentials, quotas, acls }: SettingsPlan): string {
+function describeCounts({ clusterConfigs, groupConfigs, credentials, quotas, acls }: Differences): string {
   const counts = {
     user: new Set(credentials.map(({ user }) => user)).size,
     ACL: acls.length,
@@ -99,25 +129,6 @@ function withoutLowerMinIsr({ warn }: RestoreJob, configs: readonly ConfigDelta[
   })
 }
 
-/** The target may reject configs, because its static configs can differ. */
-async function accepted(
-  { cluster, timeoutMs, warn }: RestoreJob,
-  resource: ConfigResource,
-  configs: readonly ConfigDelta[],
-): Promise<readonly ConfigDelta[]> {
-  try {
-    if (configs.length > 0) await alterConfigs(cluster, resource, configs, timeoutMs, true)
-    return configs
-  } catch (error) {
-    if (!(error instanceof ResponseError) || !error.error.startsWith('INVALID_')) throw error
-    const owner = resource.type === 'group' ? `group "${resource.name}"` : 'the cluster'
-    warn(
-      `the configs of ${owner} (${configs.map(({ name }) => name).join(', ')}) are not restored: ${reasonOf(error)}.`,
-    )
-    return []
-  }
-}
-
 /** An existing user keeps its password, so that the operator is not locked out. */
 function withoutExistingUsers(
   { manifest, warn }: RestoreJob,
@@ -133,13 +144,12 @@ function withoutExistingUsers(
   return credentials.filter(({ user }) => !existing.has(user))
 }
 
-async function storable({ cluster, timeoutMs, warn }: RestoreJob, acls: readonly Acl[]): Promise<readonly Acl[]> {
+async function hasAuthorizer({ cluster, timeoutMs }: RestoreJob): Promise<boolean> {
   try {
-    if (acls.length > 0) await listAcls(cluster, { ...everyAcl, resourceType: 'cluster' }, timeoutMs)
-    return acls
+    await listAcls(cluster, { ...everyAcl, resourceType: 'cluster' }, timeoutMs)
+    return true
   } catch (error) {
     if (!(error instanceof ResponseError) || error.error !== 'SECURITY_DISABLED') throw error
-    warn(`this cluster has no authorizer, so it cannot store the ${plural(acls.length, 'ACL')} of the backup.`)
-    return []
+    return false
   }
 }

@@ -6,16 +6,19 @@ import { setQuotas } from '../../../client/admin/quotas.ts'
 import { checkCode } from '../../../client/errors.ts'
 import { restoreCredential } from '../../../protocol/schemas/10044-restore-credential.ts'
 import type { RestoreJob } from './job.ts'
-import type { SettingsPlan } from './settings-plan.ts'
+import { type SettingsPlan, withCheckedGroups } from './settings-plan.ts'
 
 const aclsPerRequest = 1000
 
-/** Sets the dynamic configs of the cluster and of groups. */
-export async function writeConfigs({ cluster, timeoutMs }: RestoreJob, plan: SettingsPlan): Promise<void> {
+/** Sets the dynamic configs of the cluster and of groups, and returns the plan without the rejected ones. */
+export async function writeConfigs(job: RestoreJob, plan: SettingsPlan): Promise<SettingsPlan> {
+  const { cluster, timeoutMs } = job
   if (plan.clusterConfigs.length > 0)
     await alterConfigs(cluster, { type: 'broker', name: '' }, plan.clusterConfigs, timeoutMs)
-  for (const { groupId, configs } of plan.groupConfigs)
+  const checked = await withCheckedGroups(job, plan)
+  for (const { groupId, configs } of checked.groupConfigs)
     await alterConfigs(cluster, { type: 'group', name: groupId }, configs, timeoutMs)
+  return checked
 }
 
 /** Adds the users, quotas and ACLs. */

@@ -3,7 +3,7 @@ import { parseTime } from '../../../common/time-text.ts'
 import type { BackupChoice } from '../../backup/select.ts'
 import { durationMs, integer, InvalidValue } from '../../common/values.ts'
 import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
-import { seconds } from '../shared/parsers.ts'
+import { names, seconds } from '../shared/parsers.ts'
 
 const locationHelp = 'a folder, or s3://BUCKET/PREFIX'
 
@@ -25,6 +25,7 @@ export const declareCreate = (backup: CliCommand) =>
     .description('back up a running cluster, copying only what the location lacks (the default)')
     .argument('<location>', locationHelp)
     .option('--full', 'copy all records again')
+    .option('--exclude <names>', 'comma-separated topics to leave out', names)
     .clientOptions()
     .note(s3Help)
     .examples('samsa backup /var/backups/samsa', 'samsa backup s3://backups/shop')
@@ -43,12 +44,12 @@ export const declareList = (backup: CliCommand) =>
   onLocation(backup, 'list', 'list the backups in a location').examples('samsa backup list /var/backups/samsa')
 
 export const declareVerify = (backup: CliCommand) =>
-  onLocation(backup, 'verify', 'read all backups, and name every missing or corrupt object')
+  onLocation(backup, 'verify', 'read all backups, and name every gap and every missing or corrupt object')
     .option('--backup <id>', 'verify only this backup; a time selects the last backup before it', backupChoice)
     .examples('samsa backup verify s3://backups/shop')
 
 export const declarePrune = (backup: CliCommand) =>
-  onLocation(backup, 'prune', 'delete old backups, and the data that only they need')
+  onLocation(backup, 'prune', 'delete old backups except the last complete one, and the data that only they need')
     .option('--keep <count>', 'keep this many of the newest backups', integer(1))
     .option(
       '--keep-within <duration>',

@@ -21,7 +21,11 @@ export async function selectedBackup(store: ObjectStore, flags: RestoreFlags, re
   if (after === undefined) throw tooEarly(before, flags.until)
   const remaining = new Set(after.topics.map(({ topicId }) => topicId))
   for (const { name, topicId } of before?.topics ?? [])
-    if (!remaining.has(topicId) && flags.topic?.includes(name) !== false)
+    if (
+      !remaining.has(topicId) &&
+      after.excludedTopics?.includes(name) !== true &&
+      flags.topic?.includes(name) !== false
+    )
       reporter.warn(
         `topic "${name}" was deleted before backup ${after.id}, so its records from that time are missing. "--backup ${before?.id} --topic ${name}" restores its state of ${before?.time}.`,
       )
@@ -36,14 +40,19 @@ function tooEarly(backup: Manifest | undefined, until: Timestamp): Failure {
 }
 
 /** Returns the topics to restore, with their new names and configs. */
-export function selectedTopics({ id, time, topics }: Manifest, flags: RestoreFlags): readonly RestoredTopic[] {
+export function selectedTopics(manifest: Manifest, flags: RestoreFlags): readonly RestoredTopic[] {
+  const { id, time, topics, excludedTopics = [] } = manifest
   if (flags.settings === 'only') return []
   const all = topics.map(({ name }) => name)
   const unknown = flags.topic?.find((name) => !all.includes(name))
   if (unknown !== undefined)
-    throw new Failure(exit.notFound, `backup ${id} has no topic "${unknown}".`, {
-      advice: similarName(unknown, all) ?? '"samsa backup list --json" shows the topics of each backup.',
-    })
+    throw new Failure(
+      exit.notFound,
+      `backup ${id} ${excludedTopics.includes(unknown) ? 'excludes the' : 'has no'} topic "${unknown}".`,
+      {
+        advice: similarName(unknown, all) ?? '"samsa backup list --json" shows the topics of each backup.',
+      },
+    )
   const names = new Set(flags.topic ?? all)
   const rename = renaming(flags.rename)
   requireRenamed(flags.rename, [...names])

@@ -12,7 +12,7 @@ const keysByCommand: Readonly<Record<string, string>> = {
   ...all('nodes started restarted', '', 'restart', 'node restart'),
   'node stop': 'stopped',
   ...all('', '', 'ui', 'wait', 'profile', 'user', 'storage trust', 'stream skip', 'schema', 'connect add'),
-  ...all('', '', 'connect snapshot', 'backup create'),
+  ...all('', '', 'connect snapshot'),
   status: `nodes partitions problems warnings findings quarantine forks unreachableAddresses outdatedNodes
     health quorum stores verdicts durability lackingTopics ignoringAcls`,
   ps: 'clusters',
@@ -28,7 +28,8 @@ const keysByCommand: Readonly<Record<string, string>> = {
   acl: 'acls',
   quota: 'quotas',
   'quota list': 'quotas throttled',
-  'backup verify': 'intact faults',
+  'backup create': 'gaps',
+  'backup verify': 'intact faults partial',
   'backup prune': 'deleted kept',
   ...all('anomalies reasons effects crashes', 'chaos', 'run', 'check'),
   'chaos app': 'findings',

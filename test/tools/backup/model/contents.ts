@@ -2,6 +2,7 @@
 import { deepStrictEqual, ok } from 'node:assert'
 import { scanRanges } from '../../../../lib/client/admin/scan-ranges.ts'
 import { streamBatch } from '../../../../lib/client/consumer/fetched-batches.ts'
+import type { Gap } from '../../../../lib/tools/backup/manifest.ts'
 import { rangesOf } from '../support.ts'
 import type { ModelNode } from './node.ts'
 
@@ -41,10 +42,11 @@ export async function readContents({ admin, client }: ModelNode, groupId: string
       (await admin.describeConfigs({ type: 'topic', name })).map(({ name, value }) => `${name}=${value}`),
     ),
   )
-  const offsets = (await admin.listGroupOffsets(groupId)).map(
-    ({ topic, partition, nextOffset }) => `${topic}/${partition}@${nextOffset}`,
-  )
-  return { partitions, configs, offsets: offsets.sort() }
+  const offsets = (await admin.listGroupOffsets(groupId)).map((offset) => ({
+    name: nameOf(offset),
+    nextOffset: offset.nextOffset,
+  }))
+  return { partitions, configs, offsets: offsets.sort((a, b) => a.name.localeCompare(b.name)) }
 }
 
 /** The cluster just before and just after a backup. They differ only in transaction markers, which are asynchronous. */
@@ -53,28 +55,44 @@ export interface Expected extends Knowledge {
   readonly after: Contents
 }
 
-/** Throws unless a restored cluster has exactly the expected contents. */
-export function requireRestored(restored: Contents, expected: Expected): void {
+/** Throws unless a restored cluster has exactly the expected contents, except for the gaps that its backup names. */
+export function requireRestored(restored: Contents, expected: Expected, gaps: readonly Gap[]): void {
   const { before, after, compacted, committed } = expected
-  const outline = ({ partitions, ...others }: Contents) => ({
-    ...others,
-    starts: partitions.map(({ topic, partition, from }) => `${topic}/${partition} from ${from}`),
-  })
-  deepStrictEqual(outline(restored), outline(after))
-  for (const [index, { topic, partition, to, records }] of restored.partitions.entries()) {
-    const name = `${topic}/${partition}`
-    ok(to >= before.partitions[index].to && to <= after.partitions[index].to, `${name} ends at ${to}`)
-    const wanted = after.partitions[index].records
-    const relevant = compacted.has(topic) ? withoutObsolete(records, wanted, committed) : records
-    deepStrictEqual({ name, records: relevant }, { name, records: wanted })
+  deepStrictEqual(restored.configs, after.configs)
+  deepStrictEqual(restored.partitions.map(nameOf), after.partitions.map(nameOf))
+  const offlineEnd = (name: string) => gaps.find((gap) => nameOf(gap) === name && gap.to === null)?.from
+  deepStrictEqual(
+    restored.offsets,
+    after.offsets.map(({ name, nextOffset }) => ({
+      name,
+      nextOffset: Math.min(nextOffset, offlineEnd(name) ?? Infinity),
+    })),
+  )
+  for (const [index, { topic, partition, from, to, records }] of restored.partitions.entries()) {
+    const [name, source] = [nameOf({ topic, partition }), after.partitions[index]]
+    const own = gaps.filter((gap) => nameOf(gap) === name)
+    const isClaimed = ({ offset }) => !own.some((gap) => offset >= gap.from && offset < (gap.to ?? Infinity))
+    if (offlineEnd(name) === undefined) {
+      deepStrictEqual({ name, from }, { name, from: source.from })
+      ok(to >= before.partitions[index].to && to <= source.to, `${name} ends at ${to}`)
+    } else ok(from <= source.from && to === offlineEnd(name), `the offline ${name} has ${from} to ${to}`)
+    ok(records.every(isClaimed), `${name} has no records in its gaps`)
+    // The copy of an offline partition can have records that were deleted since.
+    const current = records.filter(({ offset }) => offset >= source.from)
+    // The value that has replaced a record can be in a gap, or can even have been a tombstone there.
+    const lastGap = Math.max(-1, ...own.map((gap) => gap.from))
+    const relevant = compacted.has(topic) ? withoutObsolete(current, source.records, committed, lastGap) : current
+    deepStrictEqual({ name, records: relevant }, { name, records: source.records.filter(isClaimed) })
   }
 }
+
+export const nameOf = ({ topic, partition }: { topic: string; partition: number }) => `${topic}/${partition}`
 
 /**
  * Removes the records that the cluster has compacted away since an earlier backup copied them. Like a replica that
  * compacts later, an increment keeps them, so they must be replaced values or tombstones that were really committed.
  */
-function withoutObsolete(records: Records, wanted: Records, committed: ReadonlySet<number>): Records {
+function withoutObsolete(records: Records, wanted: Records, committed: ReadonlySet<number>, lastGap: number): Records {
   const offsets = new Set(wanted.map(({ offset }) => offset))
   const lastOffsets = new Map(records.map(({ key, offset }) => [key, offset]))
   return records.filter(({ offset, timestamp, key, value }) => {
@@ -82,6 +100,6 @@ function withoutObsolete(records: Records, wanted: Records, committed: ReadonlyS
       value === undefined
         ? !wanted.some((kept) => kept.key === key && kept.offset < offset)
         : lastOffsets.get(key) !== offset
-    return offsets.has(offset) || !isObsolete || !committed.has(timestamp)
+    return offsets.has(offset) || !(isObsolete || offset < lastGap) || !committed.has(timestamp)
   })
 }

@@ -1,17 +1,19 @@
 /** One random history of a cluster and its backups. It throws as soon as a backup does not restore what it should. */
-import { rejects } from 'node:assert'
+import { deepStrictEqual, ok, rejects } from 'node:assert'
 import { createBackup } from '../../../../lib/tools/backup/create.ts'
-import { listBackupIds, readManifest } from '../../../../lib/tools/backup/manifest.ts'
+import { Cutter } from '../../../../lib/tools/backup/cut.ts'
+import { gapsOf, listBackupIds, readManifest } from '../../../../lib/tools/backup/manifest.ts'
 import { planPruning, pruneBackups } from '../../../../lib/tools/backup/prune.ts'
 import { planRestore } from '../../../../lib/tools/backup/restore/plan.ts'
 import { executeRestore } from '../../../../lib/tools/backup/restore/restore.ts'
 import { selectedTopics } from '../../../../lib/tools/cli/restore/selection.ts'
 import type { MemoryDisk } from '../../../../storage/memory-disk.ts'
 import type { Seeded } from '../../../support/seed.ts'
+import type { DiskFault } from '../failing-disk.ts'
 import { MemoryStore } from '../memory-store.ts'
 import { compacted, rangesOf } from '../support.ts'
-import { type Expected, type Knowledge, readContents, requireRestored } from './contents.ts'
-import { type ModelNode, recover, startOn } from './node.ts'
+import { type Expected, type Knowledge, nameOf, readContents, requireRestored } from './contents.ts'
+import { type ModelNode, recover, startOn, startPair } from './node.ts'
 
 const topics = ['log', 'table']
 const reporter = { progress: () => {}, warn: () => {} }
@@ -24,12 +26,17 @@ export class History {
   readonly #random: Seeded
   readonly #target: ModelNode
   #node!: ModelNode
+  /** In some histories, a second broker has the only replica of table/1. Those histories do not replace disks. */
+  #pair: Awaited<ReturnType<typeof startPair>> | undefined
+  /** The values of the records that backups cannot read. */
+  readonly #corrupt = new Map<string, DiskFault>()
   #knowledge: Knowledge = { committed: new Set(), compacted: new Set() }
   #copy: { readonly disk: MemoryDisk; readonly knowledge: Knowledge } | undefined
   #store = new MemoryStore()
   readonly #expected = new Map<number, Expected>()
   /** The open transaction of each writer, as a function that ends it. */
   readonly #open = new Map<number, (outcome: 'commit' | 'abort') => Promise<void>>()
+  #hadGaps = false
   #timestamp = Date.now() - 3_600_000
 
   /** The backups are restored into `target`, which is empty again afterwards. */
@@ -38,17 +45,20 @@ export class History {
     this.#target = target
   }
 
-  async run(length: number): Promise<void> {
+  async run(length: number, brokers: 1 | 2): Promise<void> {
     const weights = {
       ...{ write: 6, transact: 4, commitOffset: 1, compact: 3, deleteRecords: 3, switchPolicy: 1, recreate: 1 },
-      ...{ backUp: 8, prune: 2, copyDisk: 1, rollBack: 1, undoMistake: 2, wipe: 1 },
+      ...{ backUp: 8, prune: 2, corrupt: 3, repair: 2 },
+      ...(brokers === 1 ? { copyDisk: 1, rollBack: 1, undoMistake: 2, wipe: 1 } : { backUpOffline: 4 }),
     }
     const steps = Object.entries(weights).flatMap(([name, weight]) => Array<string>(weight).fill(name))
-    this.#node = await startOn()
+    this.#pair = brokers === 2 ? await startPair() : undefined
+    this.#node = this.#pair?.first ?? (await startOn())
     try {
       for (const topic of topics) await this.#create(topic)
       const random = Array.from({ length }, () => this.#random.pick(steps))
-      for (const step of ['write', 'write', 'copyDisk', ...random, 'backUp']) {
+      const [first, last] = brokers === 1 ? ['copyDisk', 'backUp'] : ['write', 'backUpOffline']
+      for (const step of ['write', 'write', first, ...random, 'corrupt', last, 'repair', 'backUp']) {
         this.trace.push(step)
         await this[step](this.#random.pick(topics))
       }
@@ -60,7 +70,8 @@ export class History {
 
   async #create(topic: string): Promise<void> {
     const configs = { ...compacted, 'cleanup.policy': topic === 'table' ? 'compact,delete' : 'delete' }
-    await this.#node.admin.createTopic(topic, { partitions: topic === 'table' ? 2 : 1, configs })
+    const assignments = topic === 'table' ? [[1], [this.#pair === undefined ? 1 : 2]] : [[1]]
+    await this.#node.admin.createTopic(topic, { assignments, configs })
     this.#knowledge.compacted[topic === 'table' ? 'add' : 'delete'](topic)
   }
 
@@ -115,8 +126,22 @@ export class History {
     await this.#node.admin.deleteRecords(await this.#position(topic))
   }
 
-  compact(): Promise<void> {
-    return this.#node.compact()
+  async compact(): Promise<void> {
+    await this.#node.compact()
+    await this.#pair?.second.compact()
+  }
+
+  /** Makes a record unreadable for the following backups, which the model can still read in between. */
+  async corrupt(): Promise<void> {
+    const { partitions } = await readContents(this.#node, 'group')
+    const values = partitions.flatMap(({ records }) => records.flatMap(({ value }) => value ?? []))
+    if (values.length > 0)
+      this.#corrupt.set(this.#random.pick(values), this.#random.pick(['flippedBit', 'flippedBit', 'badSector']))
+  }
+
+  repair(): void {
+    if (this.#random.below(2) === 0) this.#corrupt.clear()
+    else this.#corrupt.delete([...this.#corrupt.keys()][0])
   }
 
   /** Enables compaction by mistake, and disables it again. */
@@ -175,6 +200,7 @@ export class History {
 
   async #stop(): Promise<void> {
     await this.#abortAll()
+    await this.#pair?.second.stop()
     await this.#node.stop()
   }
 
@@ -184,26 +210,76 @@ export class History {
       store: this.#store,
       timeoutMs,
       isFull,
+      maxOutageMs: 0,
       checkpointMs: 0,
       ...reporter,
     })
   }
 
-  async backUp(): Promise<void> {
+  backUp(): Promise<void> {
+    return this.#backUp([], (work) => work())
+  }
+
+  backUpOffline(): Promise<void> {
+    const pair = this.#pair!
+    return this.#backUp(['table/1'], async (work) => {
+      await pair.second.stop()
+      await work().finally(async () => (pair.second = await pair.startSecond()))
+    })
+  }
+
+  async #backUp(offline: readonly string[], during: (work: () => Promise<void>) => Promise<void>): Promise<void> {
     const read = () => readContents(this.#node, 'group', this.#knowledge.committed)
     const before = await read()
     const isFull = this.#random.below(6) === 0
-    await this.#maybeInterrupted(10, () => this.#createBackup(isFull))
+    // The backups do not wait for outages to end, so wait here until all partitions are served and all commits have ended.
+    for (const connection of (await new Cutter(this.#node.client).take(timeoutMs)).connections) connection.close()
+    await during(async () => {
+      for (const [value, fault] of this.#corrupt) this.#node.faults.set(value, fault)
+      await this.#maybeInterrupted(10, () => this.#createBackup(isFull))
+      this.#node.faults.clear()
+    })
     const expected = { before, after: await read(), ...structuredClone(this.#knowledge) }
     // An interrupted run may have stored its manifest.
-    for (const id of await listBackupIds(this.#store)) if (!this.#expected.has(id)) this.#expected.set(id, expected)
+    for (const id of await listBackupIds(this.#store)) {
+      if (this.#expected.has(id)) continue
+      this.#expected.set(id, expected)
+      await this.#requireCauses(id, offline)
+    }
+  }
+
+  /** Throws if a backup has a gap that no current fault explains, such as one that it should have filled. */
+  async #requireCauses(id: number, offline: readonly string[]): Promise<void> {
+    const gaps = gapsOf(await readManifest(this.#store, id))
+    deepStrictEqual(gaps.filter(({ reason }) => reason === 'offline').map(nameOf), offline)
+    const { partitions } = await readContents(this.#node, 'group')
+    for (const gap of gaps) {
+      this.trace.push(`(${gap.reason})`)
+      // A bad sector also fails the reads of neighbouring records.
+      if (gap.to === null || [...this.#corrupt.values()].includes('badSector')) continue
+      const { from, records } = partitions.find((partition) => nameOf(partition) === nameOf(gap))!
+      // The start of a log can be inside a batch, and after its corrupt record.
+      const isFirst = gap.from === from
+      const isCorrupt = ({ offset, value }) => offset >= gap.from && offset < gap.to! && this.#corrupt.has(value)
+      ok(records.some(isCorrupt) || (isFirst && this.#corrupt.size > 0), `a fault explains ${JSON.stringify(gap)}`)
+    }
+    if (gaps.length === 0 && this.#hadGaps) this.trace.push('(filled)')
+    this.#hadGaps = gaps.length > 0
   }
 
   async prune(): Promise<void> {
     if (this.#expected.size === 0) return
     const keep = { count: 1 + this.#random.below(3), since: Infinity }
     await this.#check((await planPruning(this.#store, keep, reporter)).deleted)
+    const complete = await this.#lastComplete()
     await this.#maybeInterrupted(12, () => pruneBackups(this.#store, keep, reporter))
+    deepStrictEqual(await this.#lastComplete(), complete, 'the last complete backup stays')
+  }
+
+  async #lastComplete(): Promise<number | undefined> {
+    for (const id of (await listBackupIds(this.#store)).toReversed())
+      if (gapsOf(await readManifest(this.#store, id)).length === 0) return id
+    return undefined
   }
 
   /** Sometimes makes all operations of the store fail from a random one on. Returns whether `work` has succeeded. */
@@ -238,7 +314,7 @@ export class History {
       const restored = await readContents(this.#target, 'group')
       for (const topic of topics) await this.#target.admin.deleteTopic(topic)
       const expected = this.#expected.get(id) as Expected
-      requireRestored(restored, expected)
+      requireRestored(restored, expected, gapsOf(await readManifest(this.#store, id)))
       if (
         expected.after.partitions.some(
           ({ records }, index) => records.length < restored.partitions[index].records.length,

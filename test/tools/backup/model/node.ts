@@ -1,4 +1,4 @@
-/** A cluster of one node with a fixed `cluster.id`, whose disk a test can copy, replace and recover. */
+/** A cluster of one node with a fixed `cluster.id`, whose disk a test can copy, replace, corrupt and recover. */
 import { openCluster } from '../../../../lib/client/api/open-cluster.ts'
 import { Admin, Producer } from '../../../../lib/client/index.ts'
 import { epochIdOf } from '../../../../lib/common/epoch-ids.ts'
@@ -10,6 +10,8 @@ import { startNode } from '../../../../lib/node/start/start.ts'
 import { SkippedTime, TestAgingClock } from '../../../../lib/tools/testing/time.ts'
 import { MemoryDisk } from '../../../../storage/memory-disk.ts'
 import { openStore } from '../../../../storage/open.ts'
+import { patientDetectors } from '../../../support/failure-detectors.ts'
+import { type DiskFault, failingDisk } from '../failing-disk.ts'
 
 const hourMs = 3_600_000
 const settings = {
@@ -24,6 +26,7 @@ const settings = {
   'transaction.state.log.replication.factor': 1,
   'transaction.state.log.min.isr': 1,
   'log.retention.ms': -1,
+  'samsa.tail.cache.bytes': 0,
   // Compaction runs only when a test asks for it.
   'log.cleaner.backoff.ms': hourMs,
 }
@@ -31,9 +34,15 @@ const settings = {
 export type ModelNode = Awaited<ReturnType<typeof startOn>>
 
 /** Starts the node, with its clients. An empty disk starts a new cluster. */
-export async function startOn(disk = new MemoryDisk()) {
+export async function startOn(disk = new MemoryDisk(), overrides: Readonly<Record<string, string | number>> = {}) {
+  const faults = new Map<string, DiskFault>()
   const config = resolveConfig(
-    new Map(Object.entries(settings).map(([name, value]) => [name, { value: String(value), where: 'test' }])),
+    new Map(
+      Object.entries({ ...settings, ...overrides }).map(([name, value]) => [
+        name,
+        { value: String(value), where: 'test' },
+      ]),
+    ),
   )
   const agingClock = new TestAgingClock(systemClock, new SkippedTime())
   const onFailure = (error: Error) => {
@@ -41,7 +50,7 @@ export async function startOn(disk = new MemoryDisk()) {
   }
   const node = await startNode({
     config,
-    storage: disk,
+    storage: failingDisk(disk, faults),
     logger: silentLogger,
     onFailure,
     agingClockOf: () => agingClock,
@@ -50,7 +59,7 @@ export async function startOn(disk = new MemoryDisk()) {
   const [client, admin, producer] = [openCluster(address), new Admin(address), new Producer(address)]
   const writers = ['a', 'b'].map((transactionalId) => new Producer({ ...address, transactionalId }))
   return {
-    ...{ disk, client, admin, producer, writers, bootstrap: address.bootstrapServers },
+    ...{ disk, faults, peer: node.peer, client, admin, producer, writers, bootstrap: address.bootstrapServers },
     compact: () => agingClock.advance(hourMs),
     async stop() {
       await Promise.all([admin, producer, ...writers].map((closable) => closable.close()))
@@ -58,6 +67,17 @@ export async function startOn(disk = new MemoryDisk()) {
       await node.stop()
     },
   }
+}
+
+/** Starts a cluster whose second broker can go offline. All internal topics are on the first node. */
+export async function startPair() {
+  const first = await startOn(undefined, patientDetectors)
+  const shared = { ...patientDetectors, 'controller.quorum.voters': `1@127.0.0.1:${first.peer.port}` }
+  await first.admin.listGroupOffsets('group')
+  await (await first.writers[0].beginTransaction()).abort()
+  const disk = new MemoryDisk()
+  const startSecond = () => startOn(disk, { ...shared, 'node.id': 2, 'process.roles': 'broker' })
+  return { first, second: await startSecond(), startSecond }
 }
 
 /** Does to a disk what `samsa quorum recover --execute` does. */
