@@ -3,15 +3,13 @@ import type { Timestamp } from '../../common/ids.ts'
 import { ranges } from '../../common/quantities.ts'
 import { forEachLimited } from '../../io/concurrency.ts'
 import { exit, Failure } from '../common/failure.ts'
-import { type ExtentFault, listedFaults } from './extents.ts'
+import { listedFaults } from './extents.ts'
+import { findFallbacks } from './fallbacks.ts'
 import { withLock } from './lock.ts'
 import {
   checkpointName,
   dataName,
-  type Extent,
   extentsOf,
-  gapsOf,
-  isComplete,
   manifestName,
   readIfIntact,
   readManifest,
@@ -74,25 +72,6 @@ export async function planPruning(
   }
   const objects = stored.filter(({ name }) => dataName.test(name.replace(/\.tmp$/, '')) && !used.has(name))
   return withObjects({ kept, deleted: ids.filter((id) => !kept.includes(id)) }, objects)
-}
-
-/**
- * Returns the last complete backup, with the reason to keep it. If later backups exclude topics, it also returns the
- * last one of those that has no gaps. Backups with missing objects do not count.
- */
-async function findFallbacks(
-  store: ObjectStore,
-  ids: readonly number[],
-  faultOf: (extent: Extent) => ExtentFault | undefined,
-): Promise<ReadonlyMap<number, string>> {
-  const fallbacks = new Map<number, string>()
-  for (const id of ids.toReversed()) {
-    const backup = await readIfIntact(store, manifestName(id))
-    if (backup === undefined || gapsOf(backup).length > 0 || extentsOf(backup).some(faultOf)) continue
-    if (isComplete(backup)) return fallbacks.set(id, 'it is the last complete backup')
-    if (fallbacks.size === 0) fallbacks.set(id, 'it is the last backup without gaps')
-  }
-  return fallbacks
 }
 
 function withObjects(

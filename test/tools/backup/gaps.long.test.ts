@@ -150,6 +150,16 @@ t.test('a fragmented copy is continued if the log has become corrupt', async (t)
   t.strictSame([gapsOf((await backUpNow()).manifest), (await restored()).length], [[], 33])
 })
 
+t.test('pruning keeps an incomplete backup that has the last copy of a record', async (t) => {
+  const { faults, location, bootstrap, backUpNow } = await nodeWithRecords(t, 4)
+  faults.set('<<0>>', 'flippedBit')
+  await backUpNow()
+  await backUpNow()
+  faults.set('<<2>>', 'flippedBit')
+  await run(`backup ${location} --full --timeout 3 -b ${bootstrap}`)
+  t.strictSame((await json(`backup prune ${location} --keep 1`)).kept, [2, 3])
+})
+
 t.test('a temporary read error does not become a gap', async (t) => {
   const { faults, client, location, restored } = await nodeWithRecords(t, 3)
   faults.set('<<1>>', 'badSector')
@@ -202,7 +212,7 @@ t.test('offline partitions keep their earlier records, and split transactions ar
   })
 
   // The backup waits for a node that returns within the timeout.
-  let starting
+  let starting: Promise<void> | undefined
   const waited = await backUp(node.client, location, () => void (starting ??= node.cluster.chaos('start', '3')))
   await starting
   t.strictSame(gapsOf(waited.manifest), [])

@@ -21,7 +21,7 @@ export async function checkConfigs(
     return { configs: wanted, omissions: [] }
   const owner = resource.type === 'group' ? `group "${resource.name}"` : 'the cluster'
   const configs: ConfigDelta[] = []
-  // One config can make another one valid, so the rejected ones are tried again until no further one is accepted.
+  // One config can make another one valid, so the rejected ones are retried until no further one is accepted.
   for (;;) {
     const [accepted, omissions] = [configs.length, new Array<string>()]
     for (const config of wanted.filter((candidate) => !configs.includes(candidate))) {
