@@ -19,7 +19,7 @@ import { listReaders } from './readers.ts'
 import type { Reporter } from './reporter.ts'
 import { isOutOfSpace, type ObjectStore, type StoredObject } from './stores/object-store.ts'
 
-/** A backup stays if it is among the newest `count`, was taken at or after `since`, or has data that newer ones lack. */
+/** Besides the fallbacks, a backup stays if it is among the newest `count`, or was taken at or after `since`. */
 export interface KeptBackups {
   readonly count: number
   readonly since: Timestamp

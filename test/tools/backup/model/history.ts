@@ -232,7 +232,7 @@ export class History {
     const read = () => readContents(this.#node, 'group', this.#knowledge.committed)
     const before = await read()
     const isFull = this.#random.below(6) === 0
-    // The backups do not wait for outages to end, so wait here until all partitions are served and all commits have ended.
+    // The backups do not wait for outages, so wait here until all partitions are served and all commits have ended.
     for (const connection of (await new Cutter(this.#node.client).take(timeoutMs)).connections) connection.close()
     await during(async () => {
       for (const [value, fault] of this.#corrupt) this.#node.faults.set(value, fault)
