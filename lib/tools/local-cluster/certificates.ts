@@ -44,8 +44,10 @@ export async function createAuthority(name: string): Promise<KeyPair> {
 /** Gives a CA a new validity period. It keeps its name and key, so the certificates that it has issued stay valid. */
 export async function renewAuthority(authority: KeyPair): Promise<KeyPair> {
   const { subject, publicKey } = new X509Certificate(authority.certificate)
-  const keys = { privateKey: await signingKeyOf(authority), publicKey: await publicKey.export(algorithm, ['verify']) }
-  return selfSigned(subject, keys)
+  return selfSigned(subject, {
+    privateKey: await signingKeyOf(authority),
+    publicKey: await webcrypto.subtle.importKey('spki', publicKey.rawData, algorithm, true, ['verify']),
+  })
 }
 
 function signingKeyOf({ key }: KeyPair): Promise<webcrypto.CryptoKey> {

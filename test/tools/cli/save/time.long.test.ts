@@ -167,9 +167,10 @@ async function afterChecks(t, run, dir, shiftMs) {
 async function firstShared(dir) {
   const { bootstrap } = await requireState(join(home, dir))
   const consumer = new ShareConsumer({ bootstrapServers: bootstrap, groupId: 'recent', topics: ['orders'] })
-  return new Promise((done, failed) => consumer.forEach(({ value }) => done(String(value))).catch(failed)).finally(() =>
-    consumer.close(),
-  )
+  const first = new Promise((done, failed) => {
+    consumer.forEach(({ value }) => done(String(value))).catch(failed)
+  })
+  return first.finally(() => consumer.close())
 }
 
 /** Defines a test with its own cluster directory. */
