@@ -21,7 +21,7 @@ export const backupCut = api(10040, 'BackupCut', '0', '0+', {
     errorMessage: string('0+', { nullable: '0+', default: null }),
     /**
      * The partitions that the broker leads. The `begin` step lists the internal topics, and the `partitions` step lists
-     * the requested topics.
+     * the requested topics. A partition is absent if its end or the state of its coordinator is unavailable.
      */
     partitions: array(
       '0+',

@@ -31,8 +31,10 @@ export function describeGaps(backup: Manifest, gaps: readonly Gap[]): readonly s
   const lines = gaps.slice(0, maxDescribedGaps).map((gap) => {
     const { topic, partition, from, to, reason } = gap
     const name = `${topic}/${partition}`
-    if (topic === transactionsTopic) return `${name} was offline, so the outcome of its transactions is unknown.`
-    if (!topics.has(topic)) return `${name} was offline, so the offsets of its groups are missing.`
+    if (topic === transactionsTopic)
+      return `${name} was unavailable or had a stuck commit, so its transactions may be unfinished.`
+    if (!topics.has(topic))
+      return `${name} or the state of one of its groups was unavailable, so offsets of its groups are missing.`
     const offsets =
       to === null ? `all offsets from ${from} on` : to === from + 1 ? `offset ${from}` : `offsets ${from} to ${to - 1}`
     return `${name} lacks ${offsets}, ${reason === 'offline' ? 'because it was offline' : 'which its leader could not read'}.`

@@ -1,4 +1,9 @@
-/** One broker's part of a backup's cut (docs/internals/storage.md#how-a-backup-works). All methods throw ApiError. */
+/**
+ * One broker's part of a backup's cut (docs/internals/storage.md#how-a-backup-works). All methods throw ApiError.
+ *
+ * A cut omits each partition for which the broker cannot give a complete answer, instead of failing. Clients of every
+ * release compare the cut with the metadata, so they retry, or record a gap.
+ */
 import { releaseAll } from '../../../common/buffer-pool.ts'
 import { maxCommitPauseMs } from '../../../common/backup.ts'
 import type { Clock } from '../../../common/deps.ts'
@@ -22,8 +27,8 @@ import type { Turns } from '../../../io/turns.ts'
 /** Dependencies of a cut. */
 export interface CutDeps {
   readonly replicas: LocalReplicas
-  readonly groups: Pick<GroupCoordinatorService, 'serves'>
-  readonly transactions: Pick<TransactionCoordinatorService, 'serves' | 'list' | 'commits'>
+  readonly groups: Pick<GroupCoordinatorService, 'serves' | 'partitionOf'>
+  readonly transactions: Pick<TransactionCoordinatorService, 'serves' | 'list' | 'openProducers' | 'commits'>
   readonly leadership: Pick<LeadershipChecks, 'confirm'>
   readonly clock: Clock
   readonly turns: Turns
@@ -31,45 +36,90 @@ export interface CutDeps {
 
 const confirmationMs: Millis = 2000
 const markerPollMs: Millis = 3
+/** A commit counts as stuck if its markers are not written after this time. */
+const stuckCommitMs: Millis = 1000
 
 /** The state of a cut, from its first step until `close`. */
 export class BrokerCut {
   readonly #deps: CutDeps
   /** The cuts of the internal topics' partitions that this broker led when the backup began. */
-  readonly coordinated: readonly PartitionCut[]
+  #coordinated: readonly PartitionCut[]
+  /** The transactional ids whose commits the pause does not wait for. */
+  #stuck: ReadonlySet<string> = new Set()
   /** The partitions that are not completely read yet. */
   readonly unread = new Map<Partition, PartitionCut>()
   #pause: CommitPause | undefined
 
   constructor(deps: CutDeps) {
     this.#deps = deps
-    this.coordinated = this.#cutLed(({ topicName }) => isInternalTopic(topicName))
+    this.#coordinated = this.#cutLed((partition) => isInternalTopic(partition.topicName) && this.#isLoaded(partition))
+  }
+
+  get coordinated(): readonly PartitionCut[] {
+    return this.#coordinated
+  }
+
+  #isLoaded({ topicName, topicPartition }: Partition): boolean {
+    const { groups, transactions } = this.#deps
+    const coordinator = { [offsetsTopic]: groups, [transactionsTopic]: transactions }[topicName]
+    return coordinator?.serves(topicPartition.partition) !== false
+  }
+
+  #omit(topic: string, matches: (index: number) => boolean): void {
+    this.#coordinated = this.#coordinated.filter(
+      ({ partition }) => partition.topicName !== topic || !matches(partition.topicPartition.partition),
+    )
+  }
+
+  /** Omits the partition of a group whose offsets are unavailable. */
+  omitGroup(groupId: string): void {
+    this.#omit(offsetsTopic, (index) => index === this.#deps.groups.partitionOf(groupId))
+  }
+
+  /** Omits the partitions of the commits that cannot finish, because the cut may split their transactions. */
+  async omitStuckCommits(): Promise<void> {
+    const { transactions, clock } = this.#deps
+    const deadline = clock.monotonic() + stuckCommitMs
+    let stuck = new Set(this.#committing())
+    while (stuck.size > 0 && clock.monotonic() < deadline) {
+      await delay(clock, markerPollMs)
+      const earlier = stuck
+      stuck = new Set(this.#committing().filter((id) => earlier.has(id)))
+    }
+    if (stuck.size === 0) return
+    markReached('a backup finds a stuck commit')
+    this.#stuck = stuck
+    this.#omit(
+      transactionsTopic,
+      (index) => transactions.openProducers(index)?.some(({ transactionalId }) => stuck.has(transactionalId)) !== false,
+    )
+  }
+
+  #committing(): readonly string[] {
+    const { listed } = this.#deps.transactions.list()
+    return listed.filter(({ state }) => state === 'PrepareCommit').map(({ transactionalId }) => transactionalId)
   }
 
   #cutLed(matches: (partition: Partition) => boolean): readonly PartitionCut[] {
     const led = [...this.#deps.replicas.all()].filter(
-      (partition) => matches(partition) && partition.servingError('leader', 'wait') === 'NONE',
+      (partition) => matches(partition) && partition.servingError('leader', 'wait') === 'NONE' && partition.isEndKnown,
     )
     return led.map((partition) => new PartitionCut(partition))
   }
 
-  /** Throws unless the group and transaction coordinators have loaded their partitions in `coordinated`. */
+  /** Throws unless the group and transaction coordinators still serve their partitions in `coordinated`. */
   requireCoordinators(): void {
-    const { groups, transactions } = this.#deps
-    for (const { partition } of this.coordinated) {
-      const coordinator = { [offsetsTopic]: groups, [transactionsTopic]: transactions }[partition.topicName]
-      if (coordinator?.serves(partition.topicPartition.partition) === false)
-        throw new ApiError('COORDINATOR_LOAD_IN_PROGRESS', `${partition.name} is not loaded`)
-    }
+    const unloaded = this.#coordinated.find(({ partition }) => !this.#isLoaded(partition))?.partition
+    if (unloaded !== undefined) throw new ApiError('COORDINATOR_LOAD_IN_PROGRESS', `${unloaded.name} is not loaded`)
   }
 
-  /** Delays new commits, and waits until the markers of all decided commits are replicated. */
+  /** Delays new commits, and waits until the markers of the decided commits that are not stuck are replicated. */
   async pause(limitMs: Millis): Promise<void> {
     const { transactions, clock } = this.#deps
     this.#pause ??= transactions.commits.pause(Math.max(1, Math.min(limitMs, maxCommitPauseMs)))
     if (this.#pause === undefined) throw new ApiError('CONCURRENT_TRANSACTIONS', 'another backup has paused commits')
     const isCommitting = (): boolean =>
-      transactions.commits.inFlight > 0 || transactions.list().listed.some(({ state }) => state === 'PrepareCommit')
+      transactions.commits.inFlight > 0 || this.#committing().some((id) => !this.#stuck.has(id))
     markReached('a backup pauses commits')
     while (this.#pause.isActive() && isCommitting()) await delay(clock, markerPollMs)
     this.#requirePause()
@@ -98,7 +148,7 @@ export class BrokerCut {
   /** Checks that no partition has had another leader since it was cut. That leader could have committed records. */
   async confirmLeadership(): Promise<void> {
     const { leadership, turns } = this.#deps
-    const cuts = [...this.coordinated, ...this.unread.values()]
+    const cuts = [...this.#coordinated, ...this.unread.values()]
     const asking = mapSteps(cuts, ({ partition, leaderEpoch }) =>
       leadership.confirm(partition, leaderEpoch, confirmationMs),
     )

@@ -36,12 +36,9 @@ export class PartitionCut {
   /** The first offset of each transaction that was open at the cut. */
   readonly #open = new Map<ProducerId, Offset>()
 
-  /**
-   * Transaction commits must be paused, so that every marker above the high watermark is an abort marker. Throws
-   * ApiError.
-   */
+  /** Transaction commits must be paused, so that no commit begins while the partitions are cut. */
   constructor(partition: Partition) {
-    if (!partition.isEndKnown) throw new ApiError('OFFSET_NOT_AVAILABLE', `${partition.name} has a new leader`)
+    assert(partition.isEndKnown, 'only a partition with a known end is cut')
     const { log } = partition
     this.partition = partition
     this.leaderEpoch = partition.leaderEpoch

@@ -26,10 +26,7 @@ export function backupCutApi(services: Services): ApiHandler {
       const cut = step === 'begin' ? broker.backups.begin(context.signal) : broker.backups.cutOf(context.signal)
       switch (step) {
         case 'begin':
-          // Fail early if a follower is unresponsive. Transaction markers could not be replicated, so the `pause` step
-          // would delay commits in vain.
-          await cut.confirmLeadership()
-          return { errorCode: 0, partitions: described(cut.coordinated), offsets: await shareOffsets(services, cut) }
+          return begin(services, cut)
         case 'pause':
           return cut.pause(request.pauseLimitMs).then(() => ({ errorCode: 0 }))
         case 'groups':
@@ -42,6 +39,15 @@ export function backupCutApi(services: Services): ApiHandler {
     },
     errorResponse: (_, error, errorMessage) => ({ errorCode: errorCode(error), errorMessage }),
   })
+}
+
+async function begin(services: Services, cut: BrokerCut): Promise<Omit<Response, 'throttleTimeMs' | 'errorMessage'>> {
+  // Fail early if a follower is unresponsive. Transaction markers could not be replicated, so the `pause` step would
+  // delay commits in vain.
+  await cut.confirmLeadership()
+  const offsets = await shareOffsets(services, cut)
+  await cut.omitStuckCommits()
+  return { errorCode: 0, partitions: described(cut.coordinated), offsets }
 }
 
 function described(cuts: readonly PartitionCut[]): Response['partitions'] {
@@ -76,23 +82,26 @@ async function consumerOffsets(
   return reads.flat().filter(({ offset }) => offset >= 0)
 }
 
-async function shareOffsets({ broker, quorum }: Services, cut: BrokerCut): Promise<readonly GroupOffset[]> {
+async function shareOffsets({ broker, quorum, turns }: Services, cut: BrokerCut): Promise<readonly GroupOffset[]> {
   cut.requireCoordinators()
   const offsets: GroupOffset[] = []
-  for (const { groupId } of (await broker.groups.list()).groups.filter(({ type }) => type === 'share')) {
+  const groups = (await broker.groups.list()).groups.filter(({ type }) => type === 'share')
+  // The reads run concurrently, because each one waits for some seconds if its state is offline.
+  await mapInSlices(turns, backupCut, groups, async ({ groupId }) => {
     const { statePartitions = [], addedPartitions = [] } = await broker.share.groups.partitionsOf(groupId)
-    for (const { topicId, partitions } of statePartitions) {
+    const reads = statePartitions.flatMap(({ topicId, partitions }) => {
       const topic = quorum.image.topicsById.get(topicId)?.name
-      if (topic === undefined) continue
+      if (topic === undefined) return []
       const added = new Set(addedPartitions.find((entry) => entry.topicId === topicId)?.partitions)
-      const reads = partitions.map(async (partition) => {
+      return partitions.map(async (partition) => {
         const initial = added.has(partition) ? 0 : -1
         const { error, state } = await broker.share.groups.describeOffsets(groupId, { topicId, partition }, initial)
-        if (error !== 'NONE') throw new ApiError(error, `the offsets of share group "${groupId}" are not available`)
-        if (state.startOffset >= 0) offsets.push({ groupId, topic, partition, offset: state.startOffset, metadata: '' })
+        if (error !== 'NONE') cut.omitGroup(groupId)
+        else if (state.startOffset >= 0)
+          offsets.push({ groupId, topic, partition, offset: state.startOffset, metadata: '' })
       })
-      await Promise.all(reads)
-    }
-  }
+    })
+    await Promise.all(reads)
+  })
   return offsets
 }

@@ -34,8 +34,11 @@ const settings = {
 export type ModelNode = Awaited<ReturnType<typeof startOn>>
 
 /** Starts the node, with its clients. An empty disk starts a new cluster. */
-export async function startOn(disk = new MemoryDisk(), overrides: Readonly<Record<string, string | number>> = {}) {
-  const faults = new Map<string, DiskFault>()
+export async function startOn(
+  disk = new MemoryDisk(),
+  overrides: Readonly<Record<string, string | number>> = {},
+  faults = new Map<string, DiskFault>(),
+) {
   const config = resolveConfig(
     new Map(
       Object.entries({ ...settings, ...overrides }).map(([name, value]) => [
