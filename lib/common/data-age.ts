@@ -1,6 +1,6 @@
 /**
  * The age of stored state. It is the time that has passed since the state's timestamp, except that state does not age
- * while its cluster is saved, and ages at once when a test skips time. Every rule that lets stored state expire uses it.
+ * while its cluster is saved, and ages at once when a test skips time. Every rule for the expiry of state uses it.
  */
 import type { Millis, Timestamp, TopicId } from './ids.ts'
 

@@ -155,6 +155,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/tools/common',
     'lib/node/start/process/garbage-collection.ts', // flags of the processes that it starts
     'lib/node/start/process/thread-pool.ts',
+    'lib/node/start/disk/saved-periods.ts', // a file that it writes for its nodes
     'lib/node/start/types.ts',
   ],
   'lib/tools/chaos': [

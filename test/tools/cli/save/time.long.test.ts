@@ -54,10 +54,12 @@ async function clientsOf(dir) {
   return { state, options, admin: new Admin(options), producer: new Producer({ ...options, idempotence: false }) }
 }
 
-const valuesOf = async (run, topic) =>
-  (await run(`consume ${topic} --from beginning --exit-at-end --json`)).stdout
-    .split('\n')
-    .flatMap((line) => (line === '' ? [] : String(JSON.parse(line).value)))
+/** Reads a topic, and starts again if retention deletes a record that the reader was about to fetch. */
+const valuesOf = (run, topic) =>
+  run(`consume ${topic} --from beginning --exit-at-end --json`).then(
+    ({ stdout }) => stdout.split('\n').flatMap((line) => (line === '' ? [] : String(JSON.parse(line).value))),
+    (error) => (error.message.includes('OFFSET_OUT_OF_RANGE') ? valuesOf(run, topic) : Promise.reject(error)),
+  )
 
 /** Writes one record in each batch, and each batch in a later millisecond. */
 async function write(producer, topic, from, entries) {
