@@ -82,7 +82,7 @@ async function consumerOffsets(
   return reads.flat().filter(({ offset }) => offset >= 0)
 }
 
-async function shareOffsets({ broker, quorum, turns }: Services, cut: BrokerCut): Promise<readonly GroupOffset[]> {
+async function shareOffsets({ broker, quorum, turns }: Services, cut: BrokerCut): Promise<GroupOffset[]> {
   cut.requireCoordinators()
   const offsets: GroupOffset[] = []
   const groups = (await broker.groups.list()).groups.filter(({ type }) => type === 'share')
