@@ -27,10 +27,10 @@ export function describeJsonError(text: string): string {
 
 /**
  * Checks text without building its values, which can take a hundred times its size. Returns the number of values, or
- * the description of the first error.
+ * the description of the first error. `onName` gets each property name as it is written.
  */
-export function* checkJson(text: string): Steps<number | string> {
-  const result = yield* scan(text)
+export function* checkJson(text: string, onName?: (name: string) => void): Steps<number | string> {
+  const result = yield* scan(text, onName)
   return typeof result === 'number' ? result : describe(text, result)
 }
 
@@ -50,7 +50,7 @@ function skip(pattern: RegExp, text: string, position: number): number {
   return pattern.test(text) ? pattern.lastIndex : position
 }
 
-function* scan(text: string): Steps<number | Problem> {
+function* scan(text: string, onName: ((name: string) => void) | undefined): Steps<number | Problem> {
   /** For each open object or array, whether it is an object. */
   const isObject = new Uint8Array(text.length)
   let expected: Expected = 'value'
@@ -79,6 +79,7 @@ function* scan(text: string): Steps<number | Problem> {
       position = skip(stringPart, text, position + 1)
       if (text[position] !== '"') position = yield* endOfContent(text, position)
       if (text[position] !== '"') return stringProblem(text, start, position)
+      if (!isValue) onName?.(text.slice(start + 1, position))
       expected = isValue ? 'comma' : 'colon'
     } else {
       if (isValue) position = skip(literal, text, position) - 1

@@ -8,13 +8,17 @@ import { complete, type Steps } from '../../common/steps.ts'
 import { HttpFailure } from './failure.ts'
 import { reserveUntilClosed, responseHolder } from './budget.ts'
 
+type Authorize = () => Promise<void> | void
+
 /** The limits of a route's body. */
 export interface BodyRules {
   readonly maxBytes: number
   /** The limit on JSON values, for a body that is parsed in one step. */
   readonly maxValues: number
+  /** The limit on different property names, which cost several times as much as a value. */
+  readonly maxNames?: number
   /** Rejects if the client lacks the route's permission. It is called before a large body is read. */
-  readonly authorize?: () => Promise<void>
+  readonly authorize?: Authorize
 }
 
 /** The rules for a route that must parse the body to learn which permission it needs. */
@@ -22,13 +26,17 @@ const defaultRules: BodyRules = { maxBytes: 1 << 20, maxValues: 10_000 }
 /** The rules for a list of topics or partitions. */
 export const listRules: BodyRules = { ...defaultRules, maxValues: 100_000 }
 /** The rules for a commit, in which a client may repeat every record that it has received. */
-export const commitRules: BodyRules = { maxBytes: 16 << 20, maxValues: 400_000 }
+export const commitRules = (authorize: Authorize): BodyRules => ({
+  ...authorizedRules(authorize),
+  maxValues: 400_000,
+  maxNames: 25_000,
+})
 /** The rules for a server that is not a node, whose pauses get no broker fenced. */
 export const workerRules: BodyRules = { maxBytes: 16 << 20, maxValues: Infinity }
 /** The rules for a schema, whose text may have a megabyte before it is escaped. They equal the registry's own. */
 export const schemaRules: BodyRules = { ...defaultRules, maxBytes: 4 << 20 }
 /** The rules for a route that authorizes its client before it reads a large body. */
-export const authorizedRules = (authorize: () => Promise<void>): BodyRules => ({
+export const authorizedRules = (authorize: Authorize): BodyRules => ({
   ...listRules,
   maxBytes: 16 << 20,
   authorize,
@@ -113,10 +121,13 @@ export async function body<S extends v.GenericSchema>(
 function* parseJson<S extends v.GenericSchema>(
   bytes: Buffer,
   schema: S,
-  { maxValues }: BodyRules,
+  { maxValues, maxNames }: BodyRules,
 ): Steps<v.InferOutput<S>> {
   const text = bytes.toString() || '{}'
-  const values = yield* checkJson(text)
+  const names = new Set<string>()
+  const values = yield* checkJson(text, (name) => {
+    if (maxNames !== undefined && names.add(name).size > maxNames) throw tooLarge(`${maxNames} different JSON names`)
+  })
   if (typeof values === 'string') throw new HttpFailure(400, 'INVALID_REQUEST', `The body is not JSON: ${values}.`)
   if (values > maxValues) throw tooLarge(`${maxValues} JSON values`)
   const value: unknown = JSON.parse(text)

@@ -84,6 +84,9 @@ t.test('a consumer can commit an entry for every record that it has received', a
   assertMatch(t, committed.text, containing(':30000,'))
   const spread = offsets.map((entry) => ({ ...entry, partition: entry.offset }))
   assertMatch(t, await admin('POST', path, { offsets: spread }), { status: 413, text: containing('25000 partitions') })
+  const names = Object.fromEntries(offsets.map(({ offset }) => [`name${offset}`, {}]))
+  assertMatch(t, await admin('POST', path, names), { status: 413, text: containing('25000 different JSON names') })
+  t.equal((await admin('POST', path.replace('one', 'none'), names)).status, 404, 'the consumer is checked first')
 })
 
 t.test('a denied record has status 403, and names the missing permission', async (t) => {

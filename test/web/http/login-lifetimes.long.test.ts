@@ -156,7 +156,11 @@ async function checkState(t, site, state: string, hasLimit: boolean): Promise<vo
   const changing = await Promise.all(users.map(({ name }) => site.connect(name, 'SCRAM-SHA-512')))
 
   // The sessions pass their first reauthentication, so that only a repeated one can end them.
-  if (hasLimit && fault === undefined) await sleep(2 * reauthMs)
+  if (hasLimit && fault === undefined) {
+    await sleep(2 * reauthMs)
+    // A Kafka client reauthenticates only when it has a request to send.
+    for (const { serves } of sessions) await serves('first')
+  }
   if (fault !== undefined) await output(`chaos ${fault} ${id}`)
   const isListed = async () => (await site.admin().metadata([])).brokers.some((broker) => broker.id === id)
   await until('the node is fenced', async () => fault === undefined || !(await isListed()), limitMs)

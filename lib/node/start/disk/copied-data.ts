@@ -7,12 +7,12 @@
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { formatAddress } from '../../../common/address.ts'
-import type { NodeId, Offset, TopicId, Uuid } from '../../../common/ids.ts'
+import type { NodeId, Offset, Uuid } from '../../../common/ids.ts'
 import { isHttpListener } from '../../../config/listeners.ts'
 import type { Endpoint, MetadataRecord } from '../../metadata/records.ts'
 import { decodeEntry, encodeRecords } from '../../quorum/record-codec.ts'
 import { openStore, type StoreOptions } from '../../../../storage/open.ts'
-import type { LogStore, MetadataEntry, MetadataStore } from '../../../../storage/types.ts'
+import type { MetadataEntry, MetadataStore } from '../../../../storage/types.ts'
 import { silentLogger } from '../process/logger.ts'
 import { systemClock } from '../../../common/system-deps.ts'
 import { StartError } from '../../../common/start-error.ts'
@@ -36,22 +36,10 @@ const offline = { defersDrain: true, clock: systemClock, logger: silentLogger, o
 
 /**
  * Recovers and cleanly closes a directory that was copied while all nodes of its cluster were paused. Otherwise, its
- * later copies would report that they may have lost records. Returns the topics with records. Throws StorageError.
+ * later copies would report that they may have lost records. Throws StorageError.
  */
-export async function sealCopy(directory: string): Promise<readonly TopicId[]> {
-  const store = await openStore({ directory, isCompleteCopy: true, ...offline })
-  return topicsWithRecords(store.logs).finally(() => store.close())
-}
-
-async function topicsWithRecords(logs: LogStore): Promise<readonly TopicId[]> {
-  const topicIds = new Set<TopicId>()
-  for (const partition of logs.partitions()) {
-    if (topicIds.has(partition.topicId)) continue
-    // An unreadable log may have records.
-    const log = await logs.open(partition).catch(() => undefined)
-    if (log === undefined || log.logEndOffset > log.logStartOffset) topicIds.add(partition.topicId)
-  }
-  return [...topicIds]
+export async function sealCopy(directory: string): Promise<void> {
+  await (await openStore({ directory, isCompleteCopy: true, ...offline })).close()
 }
 
 /**
@@ -70,21 +58,20 @@ export async function separateCopy(directory: string, options: CopyOptions): Pro
   await separateStore({ directory }, options)
 }
 
-/** Converts a copied store, which may be on disk or in memory. Returns the topics that have records. */
+/** Converts a copied store, which may be on disk or in memory. */
 export async function separateStore(
   location: Pick<StoreOptions, 'directory' | 'openIndex' | 'openJournal' | 'openSegments'>,
   options: CopyOptions,
-): Promise<readonly TopicId[]> {
+): Promise<void> {
   const store = await openStore({ ...location, ...offline })
   try {
     await rewriteSnapshot(store.metadata, options)
     await rewriteLog(store.metadata, options)
     const { identity } = store
     // Save the identity last, so that the new cluster id proves that all addresses were replaced.
-    if (identity === undefined) return []
+    if (identity === undefined) return
     const initialVoters = identity.initialVoters.map((voter) => voterWithNewAddress(voter, options))
     await store.saveIdentity({ ...identity, clusterId: options.clusterId, initialVoters })
-    return await topicsWithRecords(store.logs)
   } finally {
     await store.close()
   }

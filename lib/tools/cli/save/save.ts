@@ -12,7 +12,9 @@ import { print, printJson, say, table } from '../shared/output.ts'
 import { removePath } from '../../../platform/files.ts'
 import { whilePaused } from '../../local-cluster/node-copies.ts'
 import { dataPath } from '../../local-cluster/cluster-files.ts'
-import { copyCluster, sealCopies } from './copy-cluster.ts'
+import { sealCopy } from '../../../node/start/disk/copied-data.ts'
+import { isNodeDirectory } from '../../../node/start/disk/stopped-node.ts'
+import { copyCluster } from './copy-cluster.ts'
 import {
   markPath,
   requireSaved,
@@ -24,7 +26,6 @@ import {
   blankSavedDir,
 } from './saved-clusters.ts'
 import { createDirectory, flushPath, renameDurably, writeDurably } from '../../../platform/durable-files.ts'
-import { lastWriteOf } from '../../local-cluster/saved-periods.ts'
 
 /** Saves the cluster, deletes a saved one, or lists the saved clusters. */
 export async function save(name: string | undefined, flags: SaveFlags): Promise<void> {
@@ -66,15 +67,12 @@ async function copyToNewFolder(
       // in the original directory.
       const state = { ...(await requireState(dir)), folder: { path: saved, id: 'saved' } }
       const running = [...(await findProcesses(state)).values()]
-      // The copy of a cluster that was stopped long ago must not lose the records that have expired since.
-      const from = Math.min((running.length === 0 ? await lastWriteOf(state.nodes) : undefined) ?? Infinity, Date.now())
       await whilePaused(state.dir, running, () => copyCluster(state, unfinished))
-      const copies = state.nodes.map(({ id }) => ({ id, dataDir: dataPath(unfinished, id) }))
+      for (const { id } of state.nodes) await seal(id, dataPath(unfinished, id))
       const mark: SavedMark = {
         version: savedVersion,
         nodes: state.nodes.length,
         savedAt: new Date().toISOString(),
-        period: { from, topicIds: await sealCopies(copies, reportUnopened) },
       }
       await flushPath(unfinished)
       await writeDurably(markPath(unfinished), `${JSON.stringify(mark)}\n`)
@@ -86,8 +84,13 @@ async function copyToNewFolder(
   }
 }
 
-function reportUnopened(id: number, error: unknown): void {
-  say(`The data of node ${id} was saved, but it could not be opened: ${failureOfLines(exit.failed, error).message}`)
+/** A corrupt directory is saved as it is, because users save clusters to reproduce faults. */
+async function seal(id: number, dataDir: string): Promise<void> {
+  try {
+    if (await isNodeDirectory(dataDir)) await sealCopy(dataDir)
+  } catch (error) {
+    say(`The data of node ${id} was saved, but it could not be opened: ${failureOfLines(exit.failed, error).message}`)
+  }
 }
 
 async function list(flags: SaveFlags): Promise<void> {

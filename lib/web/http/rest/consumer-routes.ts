@@ -201,7 +201,8 @@ function addReading(routes: Hono, instances: Instances): void {
   })
 
   routes.post(`${instance}/offsets`, async (context) => {
-    const { offsets, ...others } = await body(context, commit, commitRules)
+    const requireConsumer = (): void => void instances.get(context)
+    const { offsets, ...others } = await body(context, commit, commitRules(requireConsumer))
     // A request without offsets commits all delivered records, which a client that names a position does not want.
     if (offsets === undefined && /"(topic|partition|offset)(s":\[[^\]]|")/i.test(JSON.stringify(others)))
       throw unprocessable('Expected {"offsets": [{"topic", "partition", "offset"}]}, or no body to commit all records.')
