@@ -50,10 +50,16 @@ export function httpSecurity(config: BrokerConfig, setting: HttpListenerSetting,
 export function openHttpPorts(config: BrokerConfig): readonly string[] {
   return httpPorts(config).flatMap((setting) => {
     const { ownKey } = requirements(config, schemes, '')
-    const isIntended = ownKey === undefined || anonymousChoice(config, setting) !== 'refused'
-    if (isIntended || !httpSecurity(config, setting).allowsAnonymous) return []
+    const choice = anonymousChoice(config, setting)
+    if (choice === 'allowed' || !httpSecurity(config, setting).allowsAnonymous) return []
     const key = setting === 'samsa.http.listener' ? 'samsa.http.anonymous' : 'samsa.schema.registry.anonymous'
-    return `${setting} serves clients without credentials, because "${ownKey}" names another scheme: set ${key} to never, or to allowed if that is intended`
+    const problem = `${setting} serves clients without credentials, because`
+    if (ownKey !== undefined)
+      return `${problem} "${ownKey}" names another scheme: set ${key} to never, or to allowed if that is intended`
+    const asksForCertificates = schemeOf(config, setting) === 'HTTPS' && config['ssl.client.auth'] === 'required'
+    if (!asksForCertificates && choice !== 'never') return []
+    const remedy = asksForCertificates ? `${certificatesKey}=required` : mechanismsKey(schemeOf(config, setting))
+    return `${problem} the client listener needs none: set ${remedy}, or set ${key} to allowed if that is intended`
   })
 }
 

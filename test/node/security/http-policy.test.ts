@@ -19,6 +19,8 @@ const certificates = { 'listener.name.https.ssl.client.auth': 'required' }
 t.test('a port is protected, or open on purpose, or reported', async (t) => {
   for (const [settings, expected, reports] of [
     [ports('http', 'https'), 'open open', 0],
+    [{ ...ports('http'), ...never }, 'open', 1],
+    [{ ...ports('https', 'http'), 'ssl.client.auth': 'required' }, 'open open', 1],
     [{ ...ports('http', 'http'), [http]: 'PLAIN' }, 'HTTP HTTP', 0],
     [{ ...ports('https'), [http]: 'PLAIN' }, 'open', 1],
     [{ ...ports('https'), [http]: 'PLAIN', ...never }, 'HTTP', 0],
