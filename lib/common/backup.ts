@@ -83,3 +83,12 @@ export interface ExportedMetadata {
   /** The effective defaults of `inheritedConfigs`. */
   readonly topicDefaults?: Configs | undefined
 }
+
+/**
+ * Returns the end of the unreadable range that an error message names, because BackupRead has no field for it. Brokers
+ * of 0.8.0 and earlier name a range only for a wrong checksum.
+ */
+export function damagedUntil(message: string | null): Offset | undefined {
+  const [, last] = /offsets \d+ to (\d+) are damaged/.exec(message ?? '') ?? []
+  return last === undefined ? undefined : Number(last) + 1
+}

@@ -17,6 +17,7 @@ import { type Checkpoint, checkpointName, encodeManifest, type Gap, type Manifes
 import type { Reporter, Tally } from './reporter.ts'
 import { startingPoint } from './starting-point.ts'
 import type { ObjectStore } from './stores/object-store.ts'
+import { withLosses } from './losses.ts'
 
 /** The source, the destination and the settings of a backup. */
 export interface BackupJob extends Reporter {
@@ -45,7 +46,9 @@ const maxRounds = 10
 export async function createBackup(job: BackupJob): Promise<CreatedBackup> {
   const cluster = await exportMetadata(job.cluster, job.timeoutMs)
   return withLock(job.store, async (confirmLock) => {
-    const created = await copyRecords(job, await startingPoint(job, cluster), confirmLock)
+    const { start, latest } = await startingPoint(job, cluster)
+    const copied = await copyRecords(job, start, confirmLock)
+    const created = { ...copied, manifest: withLosses(copied.manifest, latest, job) }
     const name = manifestName(created.manifest.id)
     // Check the lock again, because a process that has taken it over may have pruned the new objects.
     await confirmLock()

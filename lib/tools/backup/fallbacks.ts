@@ -27,13 +27,22 @@ export async function findFallbacks(
 ): Promise<ReadonlyMap<number, string>> {
   const fallbacks = new Map<number, string>()
   let missing: Missing | undefined
+  /** The topics that all newer backups exclude. */
+  const excluded = new Set<string>()
   let hasGapless = false
   for (const id of ids.toReversed()) {
     const backup = await readIfIntact(store, manifestName(id))
     if (backup === undefined || extentsOf(backup).some(faultOf)) continue
+    for (const before of backup.beforeLosses ?? []) fallbacks.set(before, 'it has records that the cluster has lost')
     if (isComplete(backup)) return fallbacks.set(id, 'it is the last complete backup')
-    missing ??= new Map(partitionsOf(backup).map(([key, { gaps }]) => [key, gaps]))
-    if (removeCovered(missing, backup)) fallbacks.set(id, 'it has records that later backups lack')
+    const isNewest = missing === undefined
+    missing ??= new Map()
+    if (isNewest) for (const name of backup.excludedTopics ?? []) excluded.add(name)
+    // The newest copy of each topic defines what older backups can add.
+    const topics = backup.topics.filter(({ name }) => isNewest || excluded.delete(name))
+    if (removeCovered(missing, backup) || (!isNewest && topics.length > 0))
+      fallbacks.set(id, 'it has records that later backups lack')
+    for (const [key, { gaps }] of partitionsOf({ topics })) missing.set(key, gaps)
     if (hasGapless || gapsOf(backup).length > 0) continue
     hasGapless = true
     fallbacks.set(id, 'it is the last backup without gaps')
@@ -41,7 +50,7 @@ export async function findFallbacks(
   return fallbacks
 }
 
-function partitionsOf({ topics }: Checkpoint): readonly (readonly [string, SavedPartition])[] {
+function partitionsOf({ topics }: Pick<Checkpoint, 'topics'>): readonly (readonly [string, SavedPartition])[] {
   return topics.flatMap(({ topicId, partitions }) =>
     partitions.map((saved, partition) => [partitionKey({ topicId, partition }), saved] as const),
   )

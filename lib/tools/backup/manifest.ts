@@ -97,6 +97,8 @@ export interface Checkpoint {
   readonly internalGaps?: readonly Gap[] | undefined
   /** The topics that the user has excluded. */
   readonly excludedTopics?: readonly string[] | undefined
+  /** The earlier backups that have records which the cluster has lost since. */
+  readonly beforeLosses?: readonly number[] | undefined
 }
 
 /** A finished backup. */

@@ -25,6 +25,7 @@ import {
   type SavedPartition,
   sizeOf,
 } from './manifest.ts'
+import { damagedUntil } from '../../common/backup.ts'
 
 type ReadResult = ResponseOf<typeof backupRead>['partitions'][number]
 
@@ -98,15 +99,6 @@ function hasEveryOffset(batches: readonly Buffer[], from: Offset, to: Offset): b
   const [first, last] = [batches[0], batches.at(-1)]
   if (first === undefined || last === undefined) return false
   return baseOffset(first) <= from && nextOffset(last) === to && recordsIn(batches) === to - baseOffset(first)
-}
-
-/**
- * Returns the end of the corrupt range that a broker's error message names. BackupRead has no field for it. Other
- * storage errors, such as a failed system call, name no range.
- */
-function corruptUntil(message: string | null): Offset | undefined {
-  const [, last] = /offsets \d+ to (\d+) are damaged/.exec(message ?? '') ?? []
-  return last === undefined ? undefined : Number(last) + 1
 }
 
 /** Collects the batches of a partition into extents. It first reads the gaps of the earlier copy, and then the rest. */
@@ -196,7 +188,7 @@ export class PartitionCopy {
   skip(message: string | null, writer: ExtentWriter): void {
     const [offset, { stableOffset, endOffset }] = [this.#offset, this.cut]
     if (offset < (this.#replaced?.copiedTo ?? 0)) return this.restart(this.#replaced)
-    const named = corruptUntil(message)
+    const named = damagedUntil(message)
     const next = Math.max(offset + 1, named ?? offset + this.#stride)
     const gap = this.#gapAfter(offset)
     this.#stride = named === undefined && next < (gap?.to ?? Infinity) ? 2 * this.#stride : 1

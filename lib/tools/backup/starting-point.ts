@@ -26,8 +26,15 @@ interface Destination extends Pick<Reporter, 'warn'> {
 
 const concurrentReads = 8
 
-/** Returns the records of the interrupted run, or else of the latest backup, under the next id. Throws Failure. */
-export async function startingPoint(job: Destination, cluster: ExportedMetadata): Promise<Checkpoint> {
+/** The state of a location before a new backup. */
+export interface StartingPoint {
+  /** The records of the interrupted run, or else of the latest backup, under the next id. */
+  readonly start: Checkpoint
+  readonly latest: Checkpoint | undefined
+}
+
+/** Throws Failure. */
+export async function startingPoint(job: Destination, cluster: ExportedMetadata): Promise<StartingPoint> {
   const { store, isFull, warn } = job
   const ids = await listBackupIds(store)
   const id = (ids.at(-1) ?? 0) + 1
@@ -41,14 +48,11 @@ export async function startingPoint(job: Destination, cluster: ExportedMetadata)
   if (latest !== undefined && !mayFollow(latest, cluster)) throw otherCluster(store, latest, cluster)
   const checkpoint = await readIfIntact(store, checkpointName)
   const earlier = checkpoint?.id === id && mayFollow(checkpoint, cluster) ? checkpoint : latest
-  const start = { hasCheckedRanges: true, clusterId: cluster.clusterId, id } as const
-  if (isFull || earlier === undefined) return { ...start, lineage: cluster.lineage, topics: [] }
+  const next = { hasCheckedRanges: true, clusterId: cluster.clusterId, id } as const
+  if (isFull || earlier === undefined) return { start: { ...next, lineage: cluster.lineage, topics: [] }, latest }
   const topics = await withoutLostObjects(job, earlier.topics)
-  return {
-    ...start,
-    lineage: earlier.lineage,
-    topics: earlier.hasCheckedRanges === true ? topics : await withProvenStarts(store, topics),
-  }
+  const proven = earlier.hasCheckedRanges === true ? topics : await withProvenStarts(store, topics)
+  return { start: { ...next, lineage: earlier.lineage, topics: proven }, latest }
 }
 
 function otherCluster({ location }: ObjectStore, backup: Checkpoint, { clusterId }: ExportedMetadata): Failure {

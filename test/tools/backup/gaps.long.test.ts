@@ -10,8 +10,10 @@ import { zeroBlock } from '../../integration/damage-segment.ts'
 import { assertMatch, containing } from '../../support/assertions.ts'
 import { startNodeProcess } from '../../support/node-process.ts'
 import { until } from '../../support/waiting.ts'
-import { startOn } from './model/node.ts'
+import { startOn, startPair } from './model/node.ts'
 import { backUp, compacted, json, newLocation, recordsOf, run, start } from './support.ts'
+import { range } from '../../support/range.ts'
+import { MemoryDisk } from '../../../storage/memory-disk.ts'
 
 const formatOf = async (location: string, id: number) =>
   JSON.parse(gunzipSync(await readFile(join(location, manifestName(id)))).toString()).format
@@ -160,12 +162,64 @@ t.test('pruning keeps an incomplete backup that has the last copy of a record', 
   t.strictSame((await json(`backup prune ${location} --keep 1`)).kept, [2, 3])
 })
 
+t.test('a bad sector costs only the batches that are on it', async (t) => {
+  const { faults, producer, backUpNow, restored } = await nodeWithRecords(t, 0)
+  for (const batch of range(40))
+    await producer.send(
+      'a',
+      range(7).map((index) => ({ value: `<<${7 * batch + index}>>`.padEnd(3000, '.') })),
+    )
+  for (const offset of [73, 220]) faults.set(`<<${offset}>>`, 'badSector')
+  t.strictSame(
+    [gapsOf((await backUpNow()).manifest), (await restored()).length],
+    [[unreadable(70, 77), unreadable(217, 224)], 266],
+  )
+})
+
+t.test('pruning keeps the last copy of an excluded topic, and the backups that fill its gaps', async (t) => {
+  const { faults, location, bootstrap, backUpNow } = await nodeWithRecords(t, 4)
+  faults.set('<<0>>', 'flippedBit')
+  await backUpNow()
+  await backUpNow()
+  faults.set('<<2>>', 'flippedBit')
+  await run(`backup ${location} --full --timeout 3 -b ${bootstrap}`)
+  for (const _ of range(2)) await json(`backup ${location} --exclude a -b ${bootstrap}`)
+  t.strictSame((await json(`backup prune ${location} --keep 1`)).kept, [2, 3, 5])
+})
+
+t.test('a backup of records that the cluster has lost since is not pruned', async (t) => {
+  const [pair, target, location] = await Promise.all([startPair(false), start(t), newLocation(t)])
+  const node = pair.first
+  await node.admin.createTopic('a', { assignments: [[2]] })
+  await node.producer.send('a', { value: 'only copy' })
+  await backUp(node.client, location)
+  await pair.second.stop()
+  const wiped = await pair.startSecond(new MemoryDisk())
+  t.teardown(() => wiped.stop().then(() => node.stop()))
+  await until(
+    'the partition is offline',
+    async () => gapsOf((await backUp(node.client, await newLocation(t), undefined, Infinity, 0)).manifest).length > 0,
+  )
+  await backUp(node.client, location, undefined, Infinity, 0)
+  assertMatch(t, await target.run(`restore ${location}`), {
+    code: 1,
+    out: containing('a/0 lacks all offsets from 1 on'),
+  })
+  await until('the empty replica leads', async () => {
+    await run(`leader elect --unclean -b ${node.bootstrap}`)
+    return (await node.admin.describeTopic('a')).partitions[0].leader === 2
+  })
+  assertMatch(t, (await backUp(node.client, location)).warnings, [/lost records of a\/0.* Backup 2 has them/])
+  t.strictSame((await backUp(node.client, location)).warnings, [])
+  t.strictSame((await json(`backup prune ${location} --keep 1`)).kept, [2, 4])
+})
+
 t.test('a temporary read error does not become a gap', async (t) => {
   const { faults, client, location, restored } = await nodeWithRecords(t, 3)
   faults.set('<<1>>', 'badSector')
   const { manifest, warnings } = await backUp(client, location, (name) => name === checkpointName && faults.clear())
   t.strictSame([gapsOf(manifest), await restored()], [[], [0, 1, 2]])
-  assertMatch(t, warnings, [/^cannot read a\/0 at offset 0\. The backup retries/])
+  assertMatch(t, warnings, [/^cannot read a\/0 at offset 1\. The backup retries/])
 })
 
 t.test('offline partitions keep their earlier records, and split transactions are reported', async (t) => {

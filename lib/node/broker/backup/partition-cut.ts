@@ -6,9 +6,14 @@ import { ApiError } from '../../../common/errors.ts'
 import type { LeaderEpoch, Offset, ProducerId } from '../../../common/ids.ts'
 import * as recordBatch from '../../../common/record-batch.ts'
 import { markReached } from '../../../common/mark.ts'
-import { StorageError } from '../../../../storage/types.ts'
+import { type LogSlice, StorageError } from '../../../../storage/types.ts'
 import { AbortedBatches } from '../cleanup/aborted-batches.ts'
 import type { Partition } from '../partition.ts'
+import { damagedUntil } from '../../../common/backup.ts'
+
+const minReadBytes = 4096
+
+const namesRange = ({ message }: StorageError): boolean => damagedUntil(message) !== undefined
 
 /** The position of a backup in a partition. The schema of BackupRead explains the fields. */
 export interface CutPosition {
@@ -35,6 +40,8 @@ export class PartitionCut {
   readonly endOffset: Offset
   /** The first offset of each transaction that was open at the cut. */
   readonly #open = new Map<ProducerId, Offset>()
+  /** The limit of the next read, which is small near an unreadable batch. */
+  #maxBytes = Infinity
 
   /** Transaction commits must be paused, so that no commit begins while the partitions are cut. */
   constructor(partition: Partition) {
@@ -62,11 +69,15 @@ export class PartitionCut {
     if (offset === this.endOffset) return { batches: [], nextOffset: offset, history: '', readBytes: 0 }
     const { log, name } = this.partition
     const endOffset = offset < this.stableOffset ? this.stableOffset : this.endOffset
-    const slice = await log.read(offset, { maxBytes, endOffset, atLeastOne: true }).catch((error: unknown) => {
+    const slice = await this.#readSome(offset, maxBytes, endOffset).catch(async (error: unknown) => {
       if (!(error instanceof StorageError)) throw error
       this.#check(position)
       this.partition.report(error, 'could not read a batch')
-      throw new ApiError('KAFKA_STORAGE_ERROR', `${name} cannot be read: ${error.message}`)
+      const reason = namesRange(error)
+        ? error.message
+        : `offsets ${offset} to ${(await this.#nextReadable(offset, endOffset)) - 1} are damaged: ${error.message}`
+      this.#check(position)
+      throw new ApiError('KAFKA_STORAGE_ERROR', `${name} cannot be read: ${reason}`)
     })
     try {
       this.#check(position)
@@ -82,6 +93,38 @@ export class PartitionCut {
       else release(batch)
     }
     return { batches, nextOffset, history: this.#historyBelow(nextOffset), readBytes: slice.sizeBytes }
+  }
+
+  /** Reads at least one batch. A bad sector fails a whole read, so a failed read is repeated with fewer bytes. */
+  async #readSome(offset: Offset, maxBytes: number, endOffset: Offset): Promise<LogSlice> {
+    for (;;) {
+      const limit = Math.min(maxBytes, this.#maxBytes)
+      try {
+        const slice = await this.partition.log.read(offset, { maxBytes: limit, endOffset, atLeastOne: true })
+        this.#maxBytes = 2 * Math.max(this.#maxBytes, slice.sizeBytes)
+        return slice
+      } catch (error) {
+        if (!(error instanceof StorageError) || namesRange(error) || limit <= 1) throw error
+        this.#maxBytes = limit < minReadBytes ? 1 : Math.floor(limit / 8)
+      }
+    }
+  }
+
+  /** Returns the first readable offset after an unreadable one. It needs few reads, because each can take seconds. */
+  async #nextReadable(unreadable: Offset, endOffset: Offset): Promise<Offset> {
+    let [bad, good, step] = [unreadable, endOffset, 1]
+    while (good - bad > 1) {
+      const offset = Math.min(bad + step, Math.floor((bad + good) / 2))
+      try {
+        releaseAll((await this.partition.log.read(offset, { maxBytes: 1, endOffset, atLeastOne: true })).batches)
+        good = offset
+      } catch (error) {
+        if (!(error instanceof StorageError)) throw error
+        bad = offset
+        step *= 2
+      }
+    }
+    return good
   }
 
   #hasSettledRecords(batch: Buffer): boolean {

@@ -92,7 +92,7 @@ function omissionFailures(manifest: Manifest, { gaps, settings }: RestorePlan, v
   if (gaps.length > 0)
     add(`backup ${manifest.id} has ${plural(gaps.length, 'gap')}`, [
       ...describeGaps(manifest, gaps),
-      '"samsa backup list" shows the complete backups, and --backup selects one.',
+      '"samsa backup list" shows the complete backups. To restore one, delete the restored topics, and pass --backup.',
     ])
   if (settings.omissions.length > 0)
     add('the cluster rejects some settings', [

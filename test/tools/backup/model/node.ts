@@ -73,13 +73,13 @@ export async function startOn(
 }
 
 /** Starts a cluster whose second broker can go offline. All internal topics are on the first node. */
-export async function startPair() {
+export async function startPair(hasTransactions = true) {
   const first = await startOn(undefined, patientDetectors)
   const shared = { ...patientDetectors, 'controller.quorum.voters': `1@127.0.0.1:${first.peer.port}` }
   await first.admin.listGroupOffsets('group')
-  await (await first.writers[0].beginTransaction()).abort()
+  if (hasTransactions) await (await first.writers[0].beginTransaction()).abort()
   const disk = new MemoryDisk()
-  const startSecond = () => startOn(disk, { ...shared, 'node.id': 2, 'process.roles': 'broker' })
+  const startSecond = (on = disk) => startOn(on, { ...shared, 'node.id': 2, 'process.roles': 'broker' })
   return { first, second: await startSecond(), startSecond }
 }
 
