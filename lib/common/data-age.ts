@@ -1,20 +1,16 @@
 /**
  * The age of stored state. It is the time that has passed since the state's timestamp, except that state does not age
  * while its cluster is saved, and ages at once when a test skips time. Every rule for the expiry of state uses it.
+ *
+ * A saved period also applies to new topics, because stream programs give their output the timestamps of their input.
  */
-import type { Millis, Timestamp, TopicId } from './ids.ts'
+import type { Millis, Timestamp } from './ids.ts'
 
 /** A span of wall-clock time that counts as `countsAsMs`, or not at all, instead of its length. */
 export interface TimeSpan {
   readonly from: Timestamp
   readonly to: Timestamp
   readonly countsAsMs?: Millis
-}
-
-/** The time between the saving of a cluster and the creation of a copy. */
-export interface SavedPeriod extends TimeSpan {
-  /** The topics that had records. In other topics, an old timestamp was chosen by a producer, and counts in full. */
-  readonly topicIds: readonly TopicId[]
 }
 
 /** Returns the timestamp of state that is `ageMs` old at the time `now`. The spans must be in ascending order. */
@@ -42,22 +38,7 @@ export function agingTime(now: Timestamp, spans: readonly TimeSpan[] = []): Time
 }
 
 /** Appends a period. If a clock was behind, it appends only the part that follows the earlier periods. */
-export function withPeriod(periods: readonly SavedPeriod[], period: SavedPeriod): readonly SavedPeriod[] {
+export function withPeriod(periods: readonly TimeSpan[], period: TimeSpan): readonly TimeSpan[] {
   const from = Math.max(period.from, periods.at(-1)?.to ?? -Infinity)
   return from < period.to ? [...periods, { ...period, from }] : periods
-}
-
-/** Returns the periods of each topic that has any. Topics with the same periods share one array. */
-export function periodsByTopic(periods: readonly SavedPeriod[]): ReadonlyMap<TopicId, readonly TimeSpan[]> {
-  const byTopic = new Map<TopicId, readonly TimeSpan[]>()
-  for (const { from, to, topicIds } of periods) {
-    const extended = new Map<readonly TimeSpan[] | undefined, readonly TimeSpan[]>()
-    for (const topicId of topicIds) {
-      const earlier = byTopic.get(topicId)
-      const spans = extended.get(earlier) ?? [...(earlier ?? []), { from, to }]
-      extended.set(earlier, spans)
-      byTopic.set(topicId, spans)
-    }
-  }
-  return byTopic
 }

@@ -1,6 +1,6 @@
 /** Compares the age of stored state with a model that counts every millisecond. */
 import t from 'tap'
-import { agingTime, periodsByTopic, timestampOfAge, withPeriod } from '../../lib/common/data-age.ts'
+import { agingTime, timestampOfAge, withPeriod } from '../../lib/common/data-age.ts'
 import { range } from '../support/range.ts'
 
 const spans = [
@@ -28,13 +28,8 @@ t.test('state counts as older than an age only if it is, at every time and with 
   )
 })
 
-t.test('a period never overlaps an earlier one, and applies only to its topics', async (t) => {
-  const first = { from: 10, to: 20, topicIds: ['a', 'b'] }
-  t.strictSame(withPeriod([first], { from: 30, to: 25, topicIds: ['a'] }), [first])
-  const periods = withPeriod([first], { from: 15, to: 30, topicIds: ['b', 'c'] })
-  const [early, late] = [
-    { from: 10, to: 20 },
-    { from: 20, to: 30 },
-  ]
-  t.strictSame(Object.fromEntries(periodsByTopic(periods)), { a: [early], b: [early, late], c: [late] })
+t.test('a period never overlaps an earlier one', async (t) => {
+  const first = { from: 10, to: 20 }
+  t.strictSame(withPeriod([first], { from: 30, to: 25 }), [first])
+  t.strictSame(withPeriod([first], { from: 15, to: 30 }), [first, { from: 20, to: 30 }])
 })

@@ -16,7 +16,7 @@ import { configKey, type MetadataImage } from '../metadata/image.ts'
 import type { NodeLimits } from './types.ts'
 import type { NodeBudget } from './budget.ts'
 import { streamsSettings } from './streams-settings.ts'
-import { periodsByTopic, type SavedPeriod } from '../../common/data-age.ts'
+import type { TimeSpan } from '../../common/data-age.ts'
 
 /**
  * Returns a function that applies the dynamic configs to the node's config. The result is cached until the configs
@@ -80,17 +80,16 @@ export function quorumSettings(config: BrokerConfig): QuorumSettings {
 export function logSettings(
   nodeId: NodeId,
   config: BrokerConfig,
-  periods: readonly SavedPeriod[] = [],
+  periods: readonly TimeSpan[] = [],
 ): (topicName: string, image: MetadataImage) => LogConfig {
+  const savedPeriods = periods.length === 0 ? undefined : periods
   const cache = new Map<string, LogConfig>()
-  const periodsOf = periodsByTopic(periods)
   let madeFor: MetadataImage['configs'] | undefined
-  return (topicName, { configs, topicsByName }) => {
+  return (topicName, { configs }) => {
     if (madeFor !== configs) cache.clear()
     madeFor = configs
     const own = configs.get(configKey('topic', topicName))
-    const savedPeriods = periodsOf.get(topicsByName.get(topicName)?.topicId ?? '')
-    const key = (own ?? savedPeriods) === undefined ? '' : JSON.stringify([savedPeriods, ...(own ?? [])])
+    const key = own === undefined ? '' : JSON.stringify([...own])
     let settings = cache.get(key)
     if (settings === undefined) {
       settings = { ...logConfig(topicConfig(own, brokerLayers(configs, nodeId, config)), config), savedPeriods }

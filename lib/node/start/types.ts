@@ -13,7 +13,7 @@ import type { InitialVoter, Store } from '../../../storage/types.ts'
 import type { StoreOptions } from '../../../storage/open.ts'
 import type { ReplicaTimes } from '../quorum/replica-options.ts'
 import type { NodeBudget } from './budget.ts'
-import type { SavedPeriod } from '../../common/data-age.ts'
+import type { TimeSpan } from '../../common/data-age.ts'
 
 /** The limits and intervals of a node that have no config. */
 export interface NodeLimits {
@@ -69,7 +69,7 @@ export interface NodeOptions {
   /** For tests: creates a clock that makes stored data age faster than the node's `clock` does. */
   readonly agingClockOf?: (clock: Clock) => AgingClock
   /** The periods for which the cluster was saved. A node with a data directory reads them from there. */
-  readonly savedPeriods?: readonly SavedPeriod[] | undefined
+  readonly savedPeriods?: readonly TimeSpan[] | undefined
   readonly random?: Random
 }
 

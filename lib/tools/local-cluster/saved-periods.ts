@@ -1,7 +1,7 @@
 /** Gives all nodes of a local cluster the periods for which the cluster was saved. */
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { SavedPeriod } from '../../common/data-age.ts'
+import type { TimeSpan } from '../../common/data-age.ts'
 import type { Timestamp } from '../../common/ids.ts'
 import { readSavedPeriods, savedPeriodsPath } from '../../node/start/disk/saved-periods.ts'
 import { createDirectory } from '../../platform/durable-files.ts'
@@ -10,13 +10,13 @@ import { type NodeState, writeAtomically } from './cluster-state.ts'
 type Nodes = readonly Pick<NodeState, 'dataDir'>[]
 
 /** Returns the periods of a cluster. A node with an unreadable file reports it when it starts. */
-export async function savedPeriodsOf(nodes: Nodes): Promise<readonly SavedPeriod[]> {
+export async function savedPeriodsOf(nodes: Nodes): Promise<readonly TimeSpan[]> {
   const lists = await Promise.all(nodes.map(({ dataDir }) => readSavedPeriods(dataDir).catch(() => [])))
   return lists.reduce((longest, list) => (list.length > longest.length ? list : longest), [])
 }
 
 /** Stores the periods on nodes that are not running, which may be new or have lost their disks. Throws Failure. */
-export async function storeSavedPeriods(nodes: Nodes, periods: readonly SavedPeriod[]): Promise<void> {
+export async function storeSavedPeriods(nodes: Nodes, periods: readonly TimeSpan[]): Promise<void> {
   if (periods.length === 0) return
   for (const { dataDir } of nodes) {
     if ((await savedPeriodsOf([{ dataDir }])).length === periods.length) continue

@@ -35,7 +35,7 @@ import { GroupSessions } from './group-sessions.ts'
 import { Pause, withPauses } from './pause.ts'
 import { SkippedTime, TestAgingClock } from './time.ts'
 import { checkAddresses, withAdvertisedPorts } from '../local-cluster/advertised-listeners.ts'
-import { type SavedPeriod, withPeriod } from '../../common/data-age.ts'
+import { type TimeSpan, withPeriod } from '../../common/data-age.ts'
 
 /** Maximum number of start attempts, in case another process takes a port before the node binds it. */
 const maxStarts = 5
@@ -60,7 +60,7 @@ export class SavedNodes {
   readonly settings: readonly string[]
   readonly disks: ReadonlyMap<NodeId, MemoryDisk>
   readonly skipped: SkippedTime
-  readonly periods: readonly SavedPeriod[]
+  readonly periods: readonly TimeSpan[]
   readonly savedAt: Timestamp = systemClock.now()
   readonly racks: readonly string[] | undefined
 
@@ -68,7 +68,7 @@ export class SavedNodes {
     { settings, nodes }: PlannedCluster,
     disks: ReadonlyMap<NodeId, MemoryDisk>,
     skipped: SkippedTime,
-    periods: readonly SavedPeriod[],
+    periods: readonly TimeSpan[],
   ) {
     this.settings = settings
     this.racks = nodes[0]?.rack === undefined ? undefined : [...nodesByRack(nodes).keys()]
@@ -90,7 +90,7 @@ export class TestNodes {
   readonly #registryUrls = new Map<NodeId, string>()
   readonly #running = new Map<NodeId, RunningNode>()
   #skipped = new SkippedTime()
-  #savedPeriods: readonly SavedPeriod[] = []
+  #savedPeriods: readonly TimeSpan[] = []
   #releasePorts: (() => void) | undefined
   readonly #paused = new Map<NodeId, Pause>()
   readonly #agingClocks = new Map<NodeId, TestAgingClock>()
@@ -262,14 +262,12 @@ export class TestNodes {
     const { disks = [], skipped, periods = [], savedAt = Infinity } = this.#saved ?? {}
     this.#disks.clear()
     this.#skipped = new SkippedTime(skipped)
-    const topicIds = new Set<TopicId>()
     for (const [id, saved] of disks) {
       const disk = await saved.copy()
-      const withRecords = await separateStore({ directory: undefined, ...disk }, { clusterId, nodes, peerListener })
-      for (const topicId of withRecords) topicIds.add(topicId)
+      await separateStore({ directory: undefined, ...disk }, { clusterId, nodes, peerListener })
       this.#disks.set(id, disk)
     }
-    this.#savedPeriods = withPeriod(periods, { from: savedAt, to: systemClock.now(), topicIds: [...topicIds] })
+    this.#savedPeriods = withPeriod(periods, { from: savedAt, to: systemClock.now() })
     await this.start()
   }
 

@@ -1,7 +1,7 @@
 /** The file in which a copy of a saved cluster keeps the periods for which it was saved. Earlier releases ignore it. */
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { SavedPeriod } from '../../../common/data-age.ts'
+import type { TimeSpan } from '../../../common/data-age.ts'
 import { messageOf } from '../../../common/errors.ts'
 import { StartError } from '../../../common/start-error.ts'
 
@@ -11,12 +11,11 @@ export function savedPeriodsPath(dataDir: string): string {
 }
 
 /** Reads the periods. Throws StartError if the file is unreadable, because retention would then delete records. */
-export async function readSavedPeriods(dataDir: string): Promise<readonly SavedPeriod[]> {
+export async function readSavedPeriods(dataDir: string): Promise<readonly TimeSpan[]> {
   const path = savedPeriodsPath(dataDir)
   try {
-    const periods = JSON.parse(await readFile(path, 'utf8')) as readonly SavedPeriod[]
-    if (!periods.every(({ from, to, topicIds }) => from < to && Array.isArray(topicIds)))
-      throw new Error('a period is not valid')
+    const periods = JSON.parse(await readFile(path, 'utf8')) as readonly TimeSpan[]
+    if (!periods.every(({ from, to }) => from < to)) throw new Error('a period is not valid')
     return periods
   } catch (cause) {
     if (['ENOENT', 'ENOTDIR'].includes((cause as NodeJS.ErrnoException).code ?? '')) return []

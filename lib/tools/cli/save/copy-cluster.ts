@@ -8,7 +8,6 @@ import { copyDataDirectory } from '../../local-cluster/node-copies.ts'
 import { markPath, requireSaved, type SavedMark } from './saved-clusters.ts'
 import { savedPeriodsOf, storeSavedPeriods } from '../../local-cluster/saved-periods.ts'
 import { withPeriod } from '../../../common/data-age.ts'
-import type { TopicId } from '../../../common/ids.ts'
 
 /**
  * Copies the data of all nodes, and passes the copies to `prepare`. The state file is written last, so that a cluster
@@ -48,33 +47,11 @@ export async function copyCluster(
  */
 export async function copySaved(name: string, dir: string): Promise<ClusterState> {
   const saved = await requireSaved(name)
-  const { period } = JSON.parse(await readFile(markPath(saved.dir), 'utf8')) as SavedMark
+  const { agedUntil: from = Date.parse(saved.savedAt) } = JSON.parse(
+    await readFile(markPath(saved.dir), 'utf8'),
+  ) as SavedMark
   await copyCluster(await requireState(saved.dir), dir, async (nodes) => {
-    const { from, topicIds } = period ?? { from: Date.parse(saved.savedAt), topicIds: await sealCopies(nodes) }
-    await storeSavedPeriods(nodes, withPeriod(await savedPeriodsOf(nodes), { from, to: Date.now(), topicIds }))
+    await storeSavedPeriods(nodes, withPeriod(await savedPeriodsOf(nodes), { from, to: Date.now() }))
   })
   return requireState(dir)
-}
-
-/**
- * Seals the copied directories, and returns the topics that have records. A corrupt directory is left as it is, because
- * users save clusters to reproduce faults.
- */
-export async function sealCopies(
-  nodes: readonly Pick<NodeState, 'id' | 'dataDir'>[],
-  onFailure?: (nodeId: number, error: unknown) => void,
-): Promise<readonly TopicId[]> {
-  const [{ sealCopy }, { isNodeDirectory }] = await Promise.all([
-    import('../../../node/start/disk/copied-data.ts'),
-    import('../../../node/start/disk/stopped-node.ts'),
-  ])
-  const topicIds = new Set<TopicId>()
-  for (const { id, dataDir } of nodes) {
-    try {
-      if (await isNodeDirectory(dataDir)) for (const topicId of await sealCopy(dataDir)) topicIds.add(topicId)
-    } catch (error) {
-      onFailure?.(id, error)
-    }
-  }
-  return [...topicIds]
 }

@@ -26,6 +26,7 @@ import {
   blankSavedDir,
 } from './saved-clusters.ts'
 import { createDirectory, flushPath, renameDurably, writeDurably } from '../../../platform/durable-files.ts'
+import { lastWriteOf } from '../../local-cluster/saved-periods.ts'
 
 /** Saves the cluster, deletes a saved one, or lists the saved clusters. */
 export async function save(name: string | undefined, flags: SaveFlags): Promise<void> {
@@ -67,12 +68,16 @@ async function copyToNewFolder(
       // in the original directory.
       const state = { ...(await requireState(dir)), folder: { path: saved, id: 'saved' } }
       const running = [...(await findProcesses(state)).values()]
+      // The copy of a cluster that was stopped long ago must not lose the records that have expired since.
+      const lastWrite = running.length === 0 ? await lastWriteOf(state.nodes) : undefined
+      const agedUntil = Math.min(lastWrite ?? Infinity, Date.now())
       await whilePaused(state.dir, running, () => copyCluster(state, unfinished))
       for (const { id } of state.nodes) await seal(id, dataPath(unfinished, id))
       const mark: SavedMark = {
         version: savedVersion,
         nodes: state.nodes.length,
         savedAt: new Date().toISOString(),
+        agedUntil,
       }
       await flushPath(unfinished)
       await writeDurably(markPath(unfinished), `${JSON.stringify(mark)}\n`)

@@ -5,7 +5,7 @@ import { join, resolve, sep } from 'node:path'
 import { exit, Failure, similarName } from '../../common/failure.ts'
 import { isBlank } from '../../local-cluster/cluster-state.ts'
 import { say } from '../shared/output.ts'
-import type { SavedPeriod } from '../../../common/data-age.ts'
+import type { Timestamp } from '../../../common/ids.ts'
 
 /** The newest format of saved clusters that this version can read. */
 export const savedVersion = 1
@@ -24,7 +24,7 @@ export interface SavedCluster {
 export interface SavedMark extends Omit<SavedCluster, 'name' | 'dir'> {
   readonly version: number
   /** The start of the period in which the data does not age. Release 0.8.0 and earlier ones omit it. */
-  readonly period?: Omit<SavedPeriod, 'to'>
+  readonly agedUntil?: Timestamp
 }
 
 /** Returns the directory of saved clusters. It ignores SAMSA_DIR, which `samsa exec` deletes afterwards. */

@@ -2,7 +2,7 @@
 import { describeTopicsConfigs } from '../../../client/admin/configs.ts'
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../../client/admin/offsets.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import { periodsByTopic, type SavedPeriod, timestampOfAge } from '../../../common/data-age.ts'
+import { type TimeSpan, timestampOfAge } from '../../../common/data-age.ts'
 import { enumeration } from '../../../common/enumeration.ts'
 import type { Millis, Timestamp } from '../../../common/ids.ts'
 import { printable } from '../../../common/printable.ts'
@@ -19,7 +19,7 @@ export interface ExpiredTopic {
 /** The records to consider. By default, these are all records of all topics. */
 export interface ExpiryScope {
   readonly topics?: readonly string[] | null
-  readonly periods?: readonly SavedPeriod[]
+  readonly periods?: readonly TimeSpan[]
   /** Omits the records that had already expired at this time. */
   readonly since?: Timestamp
 }
@@ -33,7 +33,8 @@ export function deletionText(topics: readonly ExpiredTopic[]): string {
 
 /** Returns a sentence with the command that keeps the records. `flag` selects the cluster. */
 export function keepingAdvice(topics: readonly ExpiredTopic[], flag = ''): string {
-  const [name, each] = topics.length === 1 ? [topics[0]?.topic, ''] : ['TOPIC', ' for each topic, or with a pattern']
+  const [name, each] =
+    topics.length === 1 ? [topics[0]?.topic, ''] : ['TOPIC', ' for each topic, or with a pattern and --yes']
   return `To keep them, run "samsa config set topic ${name} retention.ms=-1${flag}" now${each}.`
 }
 
@@ -52,11 +53,11 @@ export async function expiredTopics(
   const { topics } = await cluster.retry(timeoutMs, () => cluster.metadata(selected))
   const names = topics.map(({ name }) => name)
   const configs = await describeTopicsConfigs(cluster, names, ['cleanup.policy', 'retention.ms'], timeoutMs)
-  const [periodsOf, now] = [periodsByTopic(periods), Date.now()]
-  const ranges = topics.flatMap(({ name: topic, id: topicId, partitions }) => {
+  const now = Date.now()
+  const ranges = topics.flatMap(({ name: topic, partitions }) => {
     const valueOf = (key: string): string => configs.get(topic)?.find(({ name }) => name === key)?.value ?? ''
     const retentionMs = Number(valueOf('retention.ms'))
-    const cutoffAt = (time: Timestamp): Timestamp => timestampOfAge(time, retentionMs, periodsOf.get(topicId))
+    const cutoffAt = (time: Timestamp): Timestamp => timestampOfAge(time, retentionMs, periods)
     if (!valueOf('cleanup.policy').includes('delete') || retentionMs < 0 || cutoffAt(now) <= 0) return []
     const from = since === undefined || cutoffAt(since) < 0 ? earliestTimestamp : cutoffAt(since)
     // Retention skips a partition without a leader.

@@ -4,7 +4,7 @@ import { eachGroup, listGroups } from '../../../client/admin/groups.ts'
 import { committedOffsets } from '../../../client/admin/group-offsets.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { KafkaError } from '../../../client/errors.ts'
-import { type SavedPeriod, timestampOfAge } from '../../../common/data-age.ts'
+import { type TimeSpan, timestampOfAge } from '../../../common/data-age.ts'
 import type { Millis, Timestamp } from '../../../common/ids.ts'
 import { retainMarker } from '../../../common/retained-offsets.ts'
 import { plural } from '../../../common/quantities.ts'
@@ -51,7 +51,7 @@ export async function warnAboutExpiredCopy(state: ClusterState): Promise<void> {
 
 async function inspect(
   { nodes }: ClusterState,
-  check: (cluster: Cluster, periods: readonly SavedPeriod[]) => Promise<void>,
+  check: (cluster: Cluster, periods: readonly TimeSpan[]) => Promise<void>,
 ): Promise<void> {
   const periods = await savedPeriodsOf(nodes)
   try {
@@ -65,7 +65,7 @@ async function inspect(
 /** Returns the groups without members if the stop alone has exceeded the retention of their offsets. */
 async function expiredGroups(
   cluster: Cluster,
-  periods: readonly SavedPeriod[],
+  periods: readonly TimeSpan[],
   lastWrite: Timestamp,
 ): Promise<readonly string[]> {
   const { brokers } = await cluster.retry(timeoutMs, () => cluster.metadata([]))

@@ -149,8 +149,11 @@ async function startDownNodes(dir: string, flags: UpFlags): Promise<Launch> {
   const stored = flags.from === undefined ? previous : await copyOfSaved(flags.from, previous, flags)
   const running = new Set((await findProcesses({ dir, nodes: stored?.nodes ?? [] })).keys())
   await waitForKilledNodes((stored?.nodes ?? []).filter(({ id }) => !running.has(id)))
-  const lastWrite = running.size === 0 ? await lastWriteOf(previous?.nodes ?? []) : undefined
+  const modifiedAt = running.size === 0 ? await lastWriteOf(previous?.nodes ?? []) : undefined
   const existing = stored === undefined ? undefined : await existingCluster(stored, running, flags)
+  // Copying a directory may reset the times of its files, so the last start is the only known write.
+  const isCopy = modifiedAt !== undefined && existing?.clusterId !== previous?.clusterId
+  const lastWrite = isCopy ? Math.max(...(previous?.nodes ?? []).map(({ startedAt }) => startedAt ?? 0)) : modifiedAt
   if (existing !== undefined && running.size === 0) rejectLostQuorum(existing, flags)
   const planned = existing === undefined ? await newCluster(dir, flags) : await changedCluster(existing, running, flags)
   for (const id of flags.only ?? []) requireNode(planned, id)

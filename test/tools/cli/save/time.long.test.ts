@@ -1,5 +1,5 @@
 /** Tests time as a fault: every way to keep a cluster × every clock × every kind of state that can expire. */
-import { cp, readFile, writeFile } from 'node:fs/promises'
+import { cp, readdir, readFile, utimes, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
@@ -75,6 +75,7 @@ async function createOriginal() {
   const topics = {
     orders: {},
     empty: {},
+    brief: { 'retention.ms': '1' },
     kept: { 'retention.ms': '-1' },
     history: compacted,
     deletions: { ...compacted, 'segment.ms': '1' },
@@ -144,8 +145,8 @@ async function afterChecks(t, run, dir, shiftMs) {
     ['y', 'last'],
     ['z', 'active'],
   ])
-  await producer.send('empty', { value: 'backdated', timestamp: Date.now() + shiftMs - 8 * dayMs })
-  await until('a backdated record is deleted', async () => (await valuesOf(run, 'empty')).length === 0)
+  await producer.send('brief', { value: 'expires', timestamp: Date.now() + shiftMs })
+  await until('a new record expires', async () => (await valuesOf(run, 'brief')).length === 0)
   await until('a new value is compacted', async () => !(await valuesOf(run, 'deletions')).includes('replaced'))
   await producer.close()
   const producersOf = async (cluster) => {
@@ -238,6 +239,27 @@ withClock('the advice for a stopped cluster keeps its records and offsets', 8 * 
   const { records, offsets } = await (await afterChecks(t, run, dir, 8 * dayMs))()
   t.strictSame({ records, offsets }, { records: preserved.records, offsets: [1] })
 })
+
+withClock('records that inherit the timestamps of saved records are preserved', 8 * dayMs, async (t, run, dir) => {
+  await run('up --from running --port 0')
+  const { admin, producer } = await clientsOf(dir)
+  await admin.createTopic('new')
+  for (const topic of ['empty', 'new']) await producer.send(topic, { value: 'output', timestamp: Date.now() })
+  await Promise.all([admin.close(), producer.close()])
+  await afterChecks(t, run, dir, 8 * dayMs)
+  t.strictSame([await valuesOf(run, 'empty'), await valuesOf(run, 'new')], [['output'], ['output']])
+})
+
+withClock(
+  'a stopped cluster warns although a copy has reset the times of its files',
+  8 * dayMs,
+  async (t, run, dir) => {
+    await cp(join(home, 'original'), join(home, dir), { recursive: true })
+    const [journal, now] = [join(home, dir, 'node-1', 'journal'), new Date(Date.now() + 8 * dayMs)]
+    for (const name of await readdir(journal)) await utimes(join(journal, name), now, now)
+    t.equal(warningsOf(await run(`up --port 0 ${never}`)).length, 2)
+  },
+)
 
 withClock('a cluster that was stopped long before it was saved is preserved', 30 * dayMs, async (t, run, dir) => {
   await commandsAt(20 * dayMs, 'original')('save stopped')
