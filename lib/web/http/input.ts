@@ -15,7 +15,7 @@ export interface BodyRules {
   readonly maxBytes: number
   /** The limit on JSON values, for a body that is parsed in one step. */
   readonly maxValues: number
-  /** The limit on different property names, which cost several times as much as a value. */
+  /** The limit on different property names, which cost several times as much as a value. A number always counts. */
   readonly maxNames?: number
   /** Rejects if the client lacks the route's permission. It is called before a large body is read. */
   readonly authorize?: Authorize
@@ -125,8 +125,13 @@ function* parseJson<S extends v.GenericSchema>(
 ): Steps<v.InferOutput<S>> {
   const text = bytes.toString() || '{}'
   const names = new Set<string>()
+  let numbers = 0
   const values = yield* checkJson(text, (name) => {
-    if (maxNames !== undefined && names.add(name).size > maxNames) throw tooLarge(`${maxNames} different JSON names`)
+    if (maxNames === undefined) return
+    // V8 allocates an array for each object that has a number as a name. An escape may hide a digit.
+    if (/^(\d|\\u003\d)+$/.test(name.slice(0, 60))) numbers++
+    else names.add(name)
+    if (names.size + numbers > maxNames) throw tooLarge(`${maxNames} different or numeric JSON names`)
   })
   if (typeof values === 'string') throw new HttpFailure(400, 'INVALID_REQUEST', `The body is not JSON: ${values}.`)
   if (values > maxValues) throw tooLarge(`${maxValues} JSON values`)

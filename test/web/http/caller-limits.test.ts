@@ -85,7 +85,11 @@ t.test('a consumer can commit an entry for every record that it has received', a
   const spread = offsets.map((entry) => ({ ...entry, partition: entry.offset }))
   assertMatch(t, await admin('POST', path, { offsets: spread }), { status: 413, text: containing('25000 partitions') })
   const names = Object.fromEntries(offsets.map(({ offset }) => [`name${offset}`, {}]))
-  assertMatch(t, await admin('POST', path, names), { status: 413, text: containing('25000 different JSON names') })
+  assertMatch(t, await admin('POST', path, names), {
+    status: 413,
+    text: containing('25000 different or numeric JSON names'),
+  })
+  t.equal((await admin('POST', path, { other: offsets.map(() => ({ 34: 0 })) })).status, 413)
   t.equal((await admin('POST', path.replace('one', 'none'), names)).status, 404, 'the consumer is checked first')
 })
 

@@ -204,7 +204,7 @@ function addReading(routes: Hono, instances: Instances): void {
     const requireConsumer = (): void => void instances.get(context)
     const { offsets, ...others } = await body(context, commit, commitRules(requireConsumer))
     // A request without offsets commits all delivered records, which a client that names a position does not want.
-    if (offsets === undefined && /"(topic|partition|offset)(s":\[[^\]]|")/i.test(JSON.stringify(others)))
+    if (offsets === undefined && namesPosition(others))
       throw unprocessable('Expected {"offsets": [{"topic", "partition", "offset"}]}, or no body to commit all records.')
     // This API commits the offset of the last processed record, whereas Kafka stores the offset of the next one.
     const next = (offsets && lastOfEachPartition(offsets))?.map(({ topic, partition: index, offset, metadata }) => ({
@@ -222,6 +222,21 @@ function addReading(routes: Hono, instances: Instances): void {
     const offsets = committed.map(({ leaderEpoch: _, ...offset }) => offset)
     return respond(context, { offsets })
   })
+}
+
+/** Whether a value names a position at any depth. It needs no recursion, because the depth is up to the client. */
+function namesPosition(root: object): boolean {
+  const pending: unknown[] = [root]
+  while (pending.length > 0) {
+    const value = pending.pop()
+    if (typeof value !== 'object' || value === null) continue
+    for (const [name, child] of Array.isArray(value) ? value.entries() : Object.entries(value)) {
+      const [, word, plural] = /^(topic|partition|offset)(s?)$/i.exec(String(name)) ?? []
+      if (word !== undefined && (plural === '' || (Array.isArray(child) && child.length > 0))) return true
+      pending.push(child)
+    }
+  }
+  return false
 }
 
 /** Returns the entry that takes effect for each partition. Throws HttpFailure if there are too many partitions. */
