@@ -92,3 +92,6 @@ export function damagedUntil(message: string | null): Offset | undefined {
   const [, last] = /offsets \d+ to (\d+) are damaged/.exec(message ?? '') ?? []
   return last === undefined ? undefined : Number(last) + 1
 }
+
+/** The end of the error message with which a broker reports that its log differs from the records of a backup. */
+export const otherRecordsText = 'has other records than the backup'

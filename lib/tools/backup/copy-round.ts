@@ -1,7 +1,7 @@
 /** Copies the records below one cut. A partition that fails keeps its progress, and does not stop the others. */
 import type { Connection } from '../../client/connection.ts'
 import { checkCode, isTransient } from '../../client/errors.ts'
-import { cutExpiryMs } from '../../common/backup.ts'
+import { cutExpiryMs, otherRecordsText } from '../../common/backup.ts'
 import { errorName } from '../../common/errors.ts'
 import { partitionKey } from '../../common/ids.ts'
 import { forEachLimited } from '../../io/concurrency.ts'
@@ -47,6 +47,8 @@ export class CopyRound {
   readonly #active: readonly PartitionCopy[]
   /** An estimate of the bytes to copy. */
   readonly expectedBytes: number
+  /** The partitions whose logs have other records than their earlier copies. */
+  readonly diverged: string[] = []
   #obstacle: string | undefined
 
   constructor(cut: Cut, earlier: readonly SavedTopic[], writer: ExtentWriter) {
@@ -126,8 +128,10 @@ export class CopyRound {
           }
           await copied(records, result.batches.length)
         } else if (error === 'KAFKA_STORAGE_ERROR') copy.skip(result.errorMessage, this.#writer)
-        else if (error === 'OFFSET_OUT_OF_RANGE' && copy.position.continuesAt >= 0) copy.restart()
-        else {
+        else if (error === 'OFFSET_OUT_OF_RANGE' && copy.position.continuesAt >= 0) {
+          if (result.errorMessage?.endsWith(otherRecordsText) === true) this.diverged.push(copy.name)
+          copy.restart()
+        } else {
           this.#obstacle ??= result.errorMessage ?? error
           continue
         }

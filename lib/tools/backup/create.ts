@@ -42,13 +42,18 @@ export interface CreatedBackup {
 
 const maxRounds = 10
 
+interface Copied extends CreatedBackup {
+  /** See `CopyRound.diverged`. */
+  readonly diverged: ReadonlySet<string>
+}
+
 /** Creates a backup while holding the location's lock. Throws Failure, ResponseError and ClientError. */
 export async function createBackup(job: BackupJob): Promise<CreatedBackup> {
   const cluster = await exportMetadata(job.cluster, job.timeoutMs)
   return withLock(job.store, async (confirmLock) => {
     const { start, latest } = await startingPoint(job, cluster)
-    const copied = await copyRecords(job, start, confirmLock)
-    const created = { ...copied, manifest: withLosses(copied.manifest, latest, job) }
+    const { diverged, ...copied } = await copyRecords(job, start, confirmLock)
+    const created = { ...copied, manifest: withLosses(copied.manifest, latest, diverged, job) }
     const name = manifestName(created.manifest.id)
     // Check the lock again, because a process that has taken it over may have pruned the new objects.
     await confirmLock()
@@ -59,11 +64,12 @@ export async function createBackup(job: BackupJob): Promise<CreatedBackup> {
   })
 }
 
-async function copyRecords(job: BackupJob, start: Checkpoint, confirmLock: ConfirmLock): Promise<CreatedBackup> {
+async function copyRecords(job: BackupJob, start: Checkpoint, confirmLock: ConfirmLock): Promise<Copied> {
   const { maxOutageMs = job.timeoutMs } = job
   const [cutter, writer] = [new Cutter(job.cluster, job.excludedTopics), new ExtentWriter(job.store)]
   const gapRetries = new GapRetries(maxOutageMs, job)
   const tally: Tally = { records: 0, bytes: 0, expectedBytes: 0 }
+  const diverged = new Set<string>()
   let checkpointAt = performance.now() + job.checkpointMs
   const saveProgress = async (written: Checkpoint): Promise<void> => {
     checkpointAt = Infinity
@@ -88,11 +94,12 @@ async function copyRecords(job: BackupJob, start: Checkpoint, confirmLock: Confi
       if (performance.now() >= checkpointAt) await saveProgress(copied())
     })
     earlier = copied()
+    for (const name of round.diverged) diverged.add(name)
     const delayMs = obstacle === undefined ? gapRetries.delayAfter(earlier) : 0
     if (delayMs === undefined) {
       await writer.flush()
       const manifest = manifestOf(earlier, cut, job)
-      return { manifest, copiedBytes: tally.bytes, longestPauseMs: cutter.longestPauseMs }
+      return { manifest, copiedBytes: tally.bytes, longestPauseMs: cutter.longestPauseMs, diverged }
     }
     await saveProgress(earlier)
     if (obstacle === undefined) {

@@ -33,7 +33,8 @@ export async function findFallbacks(
   for (const id of ids.toReversed()) {
     const backup = await readIfIntact(store, manifestName(id))
     if (backup === undefined || extentsOf(backup).some(faultOf)) continue
-    for (const before of backup.beforeLosses ?? []) fallbacks.set(before, 'it has records that the cluster has lost')
+    for (const before of backup.beforeLosses ?? [])
+      fallbacks.set(before, 'it has records that the cluster has probably lost')
     if (isComplete(backup)) return fallbacks.set(id, 'it is the last complete backup')
     const isNewest = missing === undefined
     missing ??= new Map()

@@ -187,32 +187,35 @@ t.test('pruning keeps the last copy of an excluded topic, and the backups that f
   t.strictSame((await json(`backup prune ${location} --keep 1`)).kept, [2, 3, 5])
 })
 
-t.test('a backup of records that the cluster has lost since is not pruned', async (t) => {
-  const [pair, target, location] = await Promise.all([startPair(false), start(t), newLocation(t)])
-  const node = pair.first
-  await node.admin.createTopic('a', { assignments: [[2]] })
-  await node.producer.send('a', { value: 'only copy' })
-  await backUp(node.client, location)
-  await pair.second.stop()
-  const wiped = await pair.startSecond(new MemoryDisk())
-  t.teardown(() => wiped.stop().then(() => node.stop()))
-  await until(
-    'the partition is offline',
-    async () => gapsOf((await backUp(node.client, await newLocation(t), undefined, Infinity, 0)).manifest).length > 0,
-  )
-  await backUp(node.client, location, undefined, Infinity, 0)
-  assertMatch(t, await target.run(`restore ${location}`), {
-    code: 1,
-    out: containing('a/0 lacks all offsets from 1 on'),
+for (const newRecords of [0, 2])
+  t.test(`a backup of lost records is not pruned after ${newRecords} new records`, async (t) => {
+    const [pair, target, location] = await Promise.all([startPair(false), start(t), newLocation(t)])
+    const node = pair.first
+    await node.admin.createTopic('a', { assignments: [[2]] })
+    await node.producer.send('a', { value: 'only copy' })
+    await backUp(node.client, location)
+    await pair.second.stop()
+    const wiped = await pair.startSecond(new MemoryDisk())
+    t.teardown(() => wiped.stop().then(() => node.stop()))
+    await until(
+      'the partition is offline',
+      async () => gapsOf((await backUp(node.client, await newLocation(t), undefined, Infinity, 0)).manifest).length > 0,
+    )
+    await backUp(node.client, location, undefined, Infinity, 0)
+    assertMatch(t, await target.run(`restore ${location}`), {
+      code: 1,
+      out: containing('a/0 lacks all offsets from 1 on'),
+    })
+    await until('the empty replica leads', async () => {
+      await run(`leader elect --unclean -b ${node.bootstrap}`)
+      return (await node.admin.describeTopic('a')).partitions[0].leader === 2
+    })
+    await using producer = new Producer({ bootstrapServers: node.bootstrap })
+    for (const _ of range(newRecords)) await producer.send('a', { value: 'new' })
+    assertMatch(t, (await backUp(node.client, location)).warnings, [/records of a\/0 do not continue backup 2,/])
+    t.strictSame((await backUp(node.client, location)).warnings, [])
+    t.strictSame((await json(`backup prune ${location} --keep 1`)).kept, [2, 4])
   })
-  await until('the empty replica leads', async () => {
-    await run(`leader elect --unclean -b ${node.bootstrap}`)
-    return (await node.admin.describeTopic('a')).partitions[0].leader === 2
-  })
-  assertMatch(t, (await backUp(node.client, location)).warnings, [/lost records of a\/0.* Backup 2 has them/])
-  t.strictSame((await backUp(node.client, location)).warnings, [])
-  t.strictSame((await json(`backup prune ${location} --keep 1`)).kept, [2, 4])
-})
 
 t.test('a temporary read error does not become a gap', async (t) => {
   const { faults, client, location, restored } = await nodeWithRecords(t, 3)

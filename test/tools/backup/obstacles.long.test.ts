@@ -1,11 +1,10 @@
 /** Tests that no unavailable coordinator or partition keeps a backup from saving the other topics. */
 import t from 'tap'
 import { Producer, ShareConsumer } from '../../../lib/client/index.ts'
-import { gapsOf } from '../../../lib/tools/backup/manifest.ts'
 import { assertMatch, containing } from '../../support/assertions.ts'
 import { until } from '../../support/waiting.ts'
 import { startOn, startPair } from './model/node.ts'
-import { backUp, newLocation, start } from './support.ts'
+import { newLocation, run, start } from './support.ts'
 
 async function pairWithTopics(t) {
   const pair = await startPair()
@@ -62,10 +61,12 @@ for (const [name, create] of Object.entries(obstacles))
       'the intact topic is served',
       async () => (await node.admin.describeTopic('intact')).partitions[0].leader === 1,
     )
-    const { manifest } = await backUp(node.client, location, undefined, Infinity, 1000)
+    const created = await run(`backup ${location} -b ${node.bootstrap} --timeout 3 --json`)
+    t.equal(created.code, 3, created.out)
     t.strictSame(
-      gapsOf(manifest)
-        .map(({ topic }) => topic)
+      created
+        .json()
+        .gaps.map(({ topic }) => topic)
         .sort(),
       lacking.toSorted(),
     )

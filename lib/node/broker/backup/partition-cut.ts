@@ -9,7 +9,7 @@ import { markReached } from '../../../common/mark.ts'
 import { type LogSlice, StorageError } from '../../../../storage/types.ts'
 import { AbortedBatches } from '../cleanup/aborted-batches.ts'
 import type { Partition } from '../partition.ts'
-import { damagedUntil } from '../../../common/backup.ts'
+import { damagedUntil, otherRecordsText } from '../../../common/backup.ts'
 
 const minReadBytes = 4096
 
@@ -139,7 +139,9 @@ export class PartitionCut {
     // An earlier backup cannot be continued if compaction has removed a tombstone above `continuesAt`, because the
     // backup would keep the deleted value.
     const isBroken = continuesAt > this.stableOffset || partition.log.purgedTo > continuesAt
-    if (offset > this.endOffset || (continuesAt >= 0 && (isBroken || history !== this.#historyBelow(continuesAt))))
+    if (continuesAt >= 0 && history !== this.#historyBelow(continuesAt))
+      throw new ApiError('OFFSET_OUT_OF_RANGE', `${partition.name} ${otherRecordsText}`)
+    if (offset > this.endOffset || (continuesAt >= 0 && isBroken))
       throw new ApiError('OFFSET_OUT_OF_RANGE', `${partition.name} does not continue the records of the backup`)
     if (offset < Math.min(partition.log.logStartOffset, this.endOffset))
       throw new ApiError('OFFSET_NOT_AVAILABLE', `records of ${partition.name} were deleted`)

@@ -79,7 +79,7 @@ export async function backupCreate(location: string, flags: CreateFlags): Promis
   const exitCode = gaps.some(({ reason }) => reason === 'offline') ? exit.unreachable : exit.failed
   const advice = [
     ...describeGaps(manifest, gaps),
-    'Everything else is saved. "samsa explain" finds the cause, and a later backup adds what is readable again.',
+    `Everything else is saved. "samsa explain ${gaps[0]?.topic}" looks for the cause, and a later backup adds what is readable again.`,
   ].join('\n')
   reportFailure(new Failure(exitCode, `backup ${id} is incomplete.`, { advice }), flags)
   return exitCode
