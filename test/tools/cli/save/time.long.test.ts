@@ -58,7 +58,10 @@ async function clientsOf(dir) {
 const valuesOf = (run, topic) =>
   run(`consume ${topic} --from beginning --exit-at-end --json`).then(
     ({ stdout }) => stdout.split('\n').flatMap((line) => (line === '' ? [] : String(JSON.parse(line).value))),
-    (error) => (error.message.includes('OFFSET_OUT_OF_RANGE') ? valuesOf(run, topic) : Promise.reject(error)),
+    (error) => {
+      if (!error.message.includes('OFFSET_OUT_OF_RANGE')) throw error
+      return valuesOf(run, topic)
+    },
   )
 
 /** Writes one record in each batch, and each batch in a later millisecond. */
