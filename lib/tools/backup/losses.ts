@@ -3,6 +3,7 @@ import { enumeration } from '../../common/enumeration.ts'
 import { plural } from '../../common/quantities.ts'
 import { allExtents, type Checkpoint, type Manifest } from './manifest.ts'
 import type { Reporter } from './reporter.ts'
+import { topicSettings } from './topic-settings.ts'
 
 const maxNames = 5
 
@@ -15,13 +16,15 @@ export function withLosses(
 ): Manifest {
   if (previous === undefined) return backup
   const earlier = new Map(previous.topics.map(({ topicId, partitions }) => [topicId, partitions]))
-  const affected = backup.topics.flatMap(({ name, topicId, partitions }) =>
+  const affected = backup.topics.flatMap(({ name, topicId, configs, partitions }) =>
     partitions.flatMap(({ endOffset, gaps = [] }, partition) => {
       const before = earlier.get(topicId)?.[partition]
       const isEndKnown = gaps.every(({ to }) => to !== null)
       const extents = before === undefined ? [] : allExtents(before)
       const isShorter = isEndKnown && extents.some((extent) => extent.endOffset > endOffset)
-      return isShorter || (extents.length > 0 && diverged.has(`${name}/${partition}`)) ? `${name}/${partition}` : []
+      // A new replica of a compacted log lacks the epochs whose records were all removed, so it may only seem to differ.
+      const differs = diverged.has(`${name}/${partition}`) && !topicSettings(configs, backup).compacts
+      return isShorter || (extents.length > 0 && differs) ? `${name}/${partition}` : []
     }),
   )
   if (affected.length === 0) return { ...backup, beforeLosses: previous.beforeLosses }

@@ -2,12 +2,12 @@
 import { ResponseError } from '../../client/errors.ts'
 import type { ExportedTopic } from '../../common/backup.ts'
 import type { Clock } from '../../common/deps.ts'
-import { type Millis, partitionKey } from '../../common/ids.ts'
+import { type Millis, type NodeId, partitionKey } from '../../common/ids.ts'
 
-/** The partitions that the latest cut has lacked. */
+/** The partitions that the latest check has found missing. */
 export class Outages {
   readonly #clock: Clock
-  /** The time since which all cuts have lacked a partition, by `partitionKey`. */
+  /** The time since which all checks have missed a partition, by `partitionKey`. */
   #since = new Map<string, Millis>()
 
   constructor(clock: Clock) {
@@ -18,13 +18,21 @@ export class Outages {
     return this.#since.size > 0
   }
 
-  /** Checks a cut. Throws a retriable error if a partition has been missing for less than `maxOutageMs`. */
-  update(topics: readonly ExportedTopic[], cut: ReadonlyMap<string, unknown>, maxOutageMs: Millis): void {
+  has(key: string): boolean {
+    return this.#since.has(key)
+  }
+
+  /** Checks all partitions. Throws a retriable error if one has been missing for less than `maxOutageMs`. */
+  update(
+    topics: readonly ExportedTopic[],
+    isMissing: (key: string, leader: NodeId, isInternal: boolean) => boolean,
+    maxOutageMs: Millis,
+  ): void {
     const now = this.#clock.monotonic()
-    const outages = topics.flatMap(({ name, topicId, leaders }) =>
+    const outages = topics.flatMap(({ name, topicId, leaders, isInternal }) =>
       leaders.flatMap((leader, partition) => {
         const key = partitionKey({ topicId, partition })
-        if (cut.has(key)) return []
+        if (!isMissing(key, leader, isInternal)) return []
         const problem = leader === -1 ? 'has no leader' : 'is unavailable, or its leader has just changed'
         return { key, text: `${name}/${partition} ${problem}`, since: this.#since.get(key) ?? now }
       }),

@@ -112,7 +112,8 @@ export class PartitionCopy {
   #offset: Offset = 0
   /** The end of the saved and pending batches, with the `history` that the broker reported for it. */
   #readTo: Pick<CopiedRecords, 'copiedTo' | 'history'> = emptyPartition
-  #continued: CopiedRecords | undefined
+  /** The earlier copy with which the broker compares its log, even if that copy is not continued. */
+  #compared: CopiedRecords | undefined
   /** An earlier copy that is being replaced only to save space. It is continued after all if a read fails. */
   #replaced: CopiedRecords | undefined
   #pending: Pending
@@ -127,11 +128,12 @@ export class PartitionCopy {
     const isReplaced = kept !== undefined && kept.gaps === undefined && isWasteful(kept, cut)
     this.restart(isReplaced ? undefined : kept)
     if (isReplaced) this.#replaced = kept
+    if (earlier !== undefined && earlier.copiedTo > cut.startOffset) this.#compared = earlier
   }
 
   /** The next read. */
   get position(): RequestInput<typeof backupRead>['partitions'][number] {
-    const { copiedTo: continuesAt = -1, history = '' } = this.#continued ?? {}
+    const { copiedTo: continuesAt = -1, history = '' } = this.#compared ?? {}
     return { topicId: this.cut.topicId, partition: this.cut.partition, offset: this.#offset, continuesAt, history }
   }
 
@@ -140,7 +142,7 @@ export class PartitionCopy {
     const { startOffset, time } = this.cut
     const start = kept ?? { startOffset, extents: [], copiedTo: startOffset, history: '' }
     this.saved = { ...start, endOffset: start.copiedTo, tail: [] }
-    this.#continued = kept
+    this.#compared = kept
     this.#replaced = undefined
     this.#readTo = start
     this.#pending = nothingPending(time)

@@ -187,12 +187,14 @@ t.test('pruning keeps the last copy of an excluded topic, and the backups that f
   t.strictSame((await json(`backup prune ${location} --keep 1`)).kept, [2, 3, 5])
 })
 
-for (const newRecords of [0, 2])
+for (const newRecords of [0, 3])
   t.test(`a backup of lost records is not pruned after ${newRecords} new records`, async (t) => {
     const [pair, target, location] = await Promise.all([startPair(false), start(t), newLocation(t)])
     const node = pair.first
     await node.admin.createTopic('a', { assignments: [[2]] })
-    await node.producer.send('a', { value: 'only copy' })
+    // The log start of the new replica will be lower, so the next backup does not continue this one.
+    await node.producer.send('a', [{ value: 'deleted' }, { value: 'only copy' }])
+    await node.admin.deleteRecords({ topic: 'a', partition: 0, nextOffset: 1 })
     await backUp(node.client, location)
     await pair.second.stop()
     const wiped = await pair.startSecond(new MemoryDisk())
@@ -204,7 +206,7 @@ for (const newRecords of [0, 2])
     await backUp(node.client, location, undefined, Infinity, 0)
     assertMatch(t, await target.run(`restore ${location}`), {
       code: 1,
-      out: containing('a/0 lacks all offsets from 1 on'),
+      out: containing('a/0 lacks all offsets from 2 on'),
     })
     await until('the empty replica leads', async () => {
       await run(`leader elect --unclean -b ${node.bootstrap}`)
