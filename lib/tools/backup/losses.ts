@@ -22,7 +22,7 @@ export function withLosses(
       const isEndKnown = gaps.every(({ to }) => to !== null)
       const extents = before === undefined ? [] : allExtents(before)
       const isShorter = isEndKnown && extents.some((extent) => extent.endOffset > endOffset)
-      // A new replica of a compacted log lacks the epochs whose records were all removed, so it may only seem to differ.
+      // A new replica of a compacted log lacks the epochs whose records were removed, so it only seems to differ.
       const differs = diverged.has(`${name}/${partition}`) && !topicSettings(configs, backup).compacts
       return isShorter || (extents.length > 0 && differs) ? `${name}/${partition}` : []
     }),
