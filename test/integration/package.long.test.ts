@@ -134,7 +134,11 @@ async function useProxy(t) {
   const proxy = createServer(({ headers }, response) => response.end(hosts.add(headers.host) && '[]'))
   await once(proxy.listen(0, '127.0.0.1'), 'listening')
   t.teardown(() => proxy.close())
-  const variables = { NODE_USE_ENV_PROXY: '1', http_proxy: `127.0.0.1:${proxy.address().port}`, no_proxy: 'other.test' }
+  const variables = {
+    NODE_USE_ENV_PROXY: '1',
+    http_proxy: `http://127.0.0.1:${proxy.address().port}`,
+    no_proxy: 'other.test',
+  }
   const words = ['schema', 'list', '--json', '--registry', 'http://registry.test']
   const { code, stderr } = await runChild(link, words, { cwd: elsewhere, env: { ...env, ...variables } })
   t.strictSame([code, [...hosts]], [0, ['registry.test']], stderr)
