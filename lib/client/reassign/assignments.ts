@@ -16,18 +16,24 @@ export async function currentAssignments(
   timeoutMs: number,
   excluded: 'adding' | 'removing',
 ): Promise<readonly Assignment[]> {
-  const excludedReplicas = new Map(
-    (await reassignmentsIfSupported(cluster, timeoutMs)).map((reassignment) => [
-      partitionKey(reassignment),
-      reassignment[excluded],
-    ]),
+  const reassignments = await reassignmentsIfSupported(cluster, timeoutMs)
+  const running = new Map(reassignments.map((reassignment) => [partitionKey(reassignment), reassignment]))
+  // A reassignment that has ended since `topics` was read is no longer listed, but `topics` has both of its sides.
+  const names = topics.map(({ name }) => name)
+  const later = await cluster.retry(timeoutMs, () => cluster.metadata(names))
+  const laterReplicas = new Map(
+    later.topics.flatMap(({ name: topic, partitions }) =>
+      partitions.map(({ partition, replicas }) => [partitionKey({ topic, partition }), replicas] as const),
+    ),
   )
   return [...topics]
     .sort((a, b) => (a.name < b.name ? -1 : 1))
     .flatMap(({ name: topic, partitions }) =>
       partitions.map(({ partition, replicas }) => {
-        const omitted = excludedReplicas.get(partitionKey({ topic, partition })) ?? []
-        return { topic, partition, replicas: replicas.filter((id) => !omitted.includes(id)) }
+        const key = partitionKey({ topic, partition })
+        const [omitted, now = replicas] = [running.get(key)?.[excluded], laterReplicas.get(key)]
+        if (omitted !== undefined) return { topic, partition, replicas: replicas.filter((id) => !omitted.includes(id)) }
+        return { topic, partition, replicas: now.length < replicas.length ? now : replicas }
       }),
     )
 }
