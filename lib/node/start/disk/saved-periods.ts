@@ -1,6 +1,7 @@
 /** The file in which a copy of a saved cluster keeps the periods for which it was saved. Earlier releases ignore it. */
+import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { join, sep } from 'node:path'
 import type { TimeSpan } from '../../../common/data-age.ts'
 import { messageOf } from '../../../common/errors.ts'
 import { StartError } from '../../../common/start-error.ts'
@@ -18,7 +19,8 @@ export async function readSavedPeriods(dataDir: string): Promise<readonly TimeSp
     if (!periods.every(({ from, to }) => from < to)) throw new Error('a period is not valid')
     return periods
   } catch (cause) {
-    if (['ENOENT', 'ENOTDIR'].includes((cause as NodeJS.ErrnoException).code ?? '')) return []
+    // Opening the store explains why a directory is unusable.
+    if ((cause as NodeJS.ErrnoException).code === 'ENOENT' || !existsSync(`${dataDir}${sep}.`)) return []
     throw new StartError(
       `cannot read ${path}: ${messageOf(cause)}.\n  Copy it from another node. If you delete it, the time for which the cluster was saved counts towards retention.`,
       { cause },
