@@ -16,7 +16,6 @@ const maxTextBytes = 100_000
 /** The files that may be binary or larger than `maxTextBytes`. Git keeps every version of them forever. */
 const exceptions = [
   { path: /^package-lock\.json$/, maxBytes: 400_000 },
-  { path: /^docs\/failover\.png$/, maxBytes: 400_000 },
   { path: /^docs\/reference\/commands\.md$/, maxBytes: 150_000 },
   { path: /^test\/client\/explain\/recordings\/[\w-]+\.json\.gz$/, maxBytes: 50_000 },
   { path: /^test\/compat\/kafka\/responses\.jsonl\.gz$/, maxBytes: 50_000 },
@@ -86,7 +85,7 @@ t.test('each file check detects a sample violation', async (t) => {
   t.strictSame(problemsOf('data/a.ts', text), ['data/a.ts is not a known top-level file or folder'])
   t.strictSame(problemsOf('lib/a.bin', Buffer.alloc(1)), ['lib/a.bin is binary'])
   t.strictSame(problemsOf('lib/a.ts', Buffer.alloc(100_001, 'a')), ['lib/a.ts is larger than 100000 bytes'])
-  t.strictSame(problemsOf('docs/failover.png', Buffer.alloc(400_001)), [
-    'docs/failover.png is larger than 400000 bytes',
+  t.strictSame(problemsOf('package-lock.json', Buffer.alloc(400_001)), [
+    'package-lock.json is larger than 400000 bytes',
   ])
 })
