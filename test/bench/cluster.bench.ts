@@ -15,6 +15,7 @@
  *   npm run bench -- --only services,transactions,flushed-writes,topics   needs a JDK
  *   npm run bench -- --only round-trips,batches,large-batches,read-back,pipelined
  *   npm run bench -- --only json-lz4,json-zstd,json-gzip,many-partitions
+ *   npm run bench -- --only producer-tool   Kafka's own tool; needs Java and Maven, and is not run by default
  *   npm run bench -- --only mixed,beside-gzip,beside-zstd,beside-replay   several tenants; not run by default
  *   npm run bench -- --only tls-round-trips,tls-batches --librdkafka PYTHON   needs OpenSSL; not run by default
  *   npm run bench -- --stored-gigabytes 10   first write this much to a topic that is kept
@@ -24,7 +25,7 @@
  * The following workloads run on a new cluster in each round, without a warm-up. They start Kafka only with
  * `--peer kafka` or `--kafka-libs`.
  *
- *   npm run bench -- --only produce,read,acks1,small,lz4,steady,memory,kill
+ *   npm run bench -- --only produce,read,acks1,small,lz4,steady,memory,idle,kill
  *   npm run bench -- --only produce,read --rounds 5 --nodes 1 --seconds 10 --cpu-prof DIR
  *   npm run bench -- --only steady --rate 12000 --steady-seconds 100
  *   npm run bench -- --only produce --nodes 1 --program dist-test/bench/null-node.fixture.js   a node without a store
@@ -43,6 +44,7 @@ import { startJavaClient, startJavaProgram } from './java-client.ts'
 import { librdkafka, ownClient } from './load-client.ts'
 import { mixed } from './mixed.ts'
 import { besideProducer, besideReplay } from './neighbours.ts'
+import { producerTool } from './producer-tool.ts'
 import { isFinal, newClusters, publish, publishedWorkloads, warmUpDeadlines } from './publication.ts'
 import { SavedResults, setupHash } from './saved-results.ts'
 import { cpuSeconds, createTopicOn, quantile, settledCpuSeconds } from './target.ts'
@@ -68,7 +70,7 @@ const { values: options } = parseArgs({
     'kafka-set': { type: 'string', multiple: true, default: [] },
     'kafka-libs': { type: 'string' },
     // The last rounds and the new clusters take the rest of a publication's hour.
-    'warm-up-minutes': { type: 'string', default: isPublishing ? '54' : '90' },
+    'warm-up-minutes': { type: 'string', default: isPublishing ? '49' : '90' },
     'min-warm-up-seconds': { type: 'string', default: isPublishing ? '30' : '120' },
     'read-megabytes': { type: 'string', default: '600' },
     'stored-gigabytes': { type: 'string', default: '0' },
@@ -91,15 +93,17 @@ const allWarmWorkloads: typeof workloads = {
   'tls-batches': overTls(workloads['batches']),
   ...workloads,
   ...applicationWorkloads,
+  'producer-tool': producerTool,
   mixed,
   'beside-gzip': (settings) => besideProducer('gzip', settings),
   'beside-zstd': (settings) => besideProducer('zstd', settings),
   'beside-replay': besideReplay,
 }
+const idleSeconds = 15
 const coldLoads = ['produce', 'read', 'acks1', 'small', 'lz4', 'steady']
-const coldWorkloads = [...coldLoads, 'memory', 'kill']
+const coldWorkloads = [...coldLoads, 'memory', 'idle', 'kill']
 const defaultNames = options.publish
-  ? [...publishedWorkloads, 'memory', 'kill']
+  ? [...publishedWorkloads, 'memory', 'idle', 'kill']
   : Object.keys({ ...workloads, ...applicationWorkloads })
 const wanted = new Set(options.only?.split(',') ?? defaultNames)
 const client = options.librdkafka === undefined ? ownClient : librdkafka(options.librdkafka)
@@ -192,6 +196,13 @@ async function measure(cluster: Cluster, figures: Figures): Promise<void> {
   if (wanted.has('memory')) {
     await sleep(3000)
     figures.set('memory before the load, MB', memoryOf(cluster))
+  }
+  if (wanted.has('idle')) {
+    // Both systems still compile code in their first seconds.
+    await sleep(15_000)
+    const before = cpuSeconds(cluster.pids)
+    await sleep(1000 * idleSeconds)
+    figures.set('idle CPU, % of a core', (100 * (cpuSeconds(cluster.pids) - before)) / idleSeconds)
   }
   if (wanted.has('produce')) {
     await measureWriting(cluster, figures, 'first 8 s after a start', { seconds: 8 })
@@ -298,6 +309,15 @@ async function withJavaClient(libs: string, settings: WorkloadSettings): Promise
   return { ...settings, bulkClient }
 }
 
+/** Otherwise, only the cluster that runs the mixed workload first would get a client whose code is still cold. */
+async function warmUpMixedClient(settings: WorkloadSettings): Promise<void> {
+  const cluster = await startSamsa({ name: 'temporary cluster', nodes, program: 'bin/samsa.cjs' })
+  running.add(cluster)
+  await (await mixed(settings).prepare(cluster)).run()
+  await cluster.end()
+  running.delete(cluster)
+}
+
 async function storeHistory(cluster: Cluster, gigabytes: number): Promise<void> {
   if (gigabytes === 0) return
   console.error(`Writing ${gigabytes} GB to ${cluster.name}.`)
@@ -315,6 +335,7 @@ async function compareWarmClusters(): Promise<void> {
   const settings = usesJava ? await withJavaClient(kafkaLibs, basic) : basic
   if (warmWorkloads.some(([name]) => name in applicationWorkloads))
     running.add((settings.javaApplications = await startJavaProgram(kafkaLibs, 'JavaApplications.java')))
+  if (wanted.has('mixed') && isPending('mixed')) await warmUpMixedClient(settings)
   const clusters: Cluster[] = []
   for (const start of starts) {
     const cluster = await start()

@@ -21,9 +21,9 @@ const timeShares: Readonly<Record<string, number>> = {
   'read-back': 4,
   services: 6.5,
   transactions: 6.5,
+  'producer-tool': 5,
   mixed: 7,
   'beside-gzip': 5,
-  'beside-zstd': 2,
 }
 
 export const publishedWorkloads = Object.keys(timeShares)
