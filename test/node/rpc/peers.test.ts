@@ -390,6 +390,9 @@ t.test('reconnects with backoff, except after a long-lived connection', async (t
   // Node 2 connects first, so node 1 can use that connection without waiting for its own backoff.
   await send(two, one.target, 'x')
   t.equal(await send(one, target, 'x'), 'x')
+  // Node 1 also dials after its backoff, and that connection must be old too. Its handshake needs only a few turns.
+  await clock.pass(1050)
+  for (let trips = 0; trips < 10; trips++) await send(one, target, 'x')
   await clock.pass(1050)
   two.peers.cut()
   await until('the disconnect is detected', () => !one.isConnected(2))
