@@ -36,6 +36,7 @@ import { Pause, withPauses } from './pause.ts'
 import { SkippedTime, TestAgingClock } from './time.ts'
 import { checkAddresses, withAdvertisedPorts } from '../local-cluster/advertised-listeners.ts'
 import { type TimeSpan, withPeriod } from '../../common/data-age.ts'
+import { loadCodecs } from '../../protocol/records/codecs.ts'
 
 /** Maximum number of start attempts, in case another process takes a port before the node binds it. */
 const maxStarts = 5
@@ -88,6 +89,7 @@ export class TestNodes {
   readonly #saved: SavedNodes | undefined
   readonly #disks = new Map<NodeId, MemoryDisk>()
   readonly #registryUrls = new Map<NodeId, string>()
+  readonly #configs = new Map<NodeId, BrokerConfig>()
   readonly #running = new Map<NodeId, RunningNode>()
   #skipped = new SkippedTime()
   #savedPeriods: readonly TimeSpan[] = []
@@ -120,6 +122,8 @@ export class TestNodes {
       throw usageFailure(`port is ${port}, but must be a whole number up to 65535.`)
     const own = Object.entries(set).map(([key, value]) => [key, String(value)] as const)
     rejectReservedKeys(own)
+    // WebAssembly compiles in the background meanwhile. The broker reports an error when it starts.
+    loadCodecs().catch(() => undefined)
     await checkAddresses(names)
     const settings = [...(saved?.settings ?? testSettings.map(asText)), ...own.map(asText)]
     for (let start = 1; ; start++) {
@@ -354,9 +358,11 @@ export class TestNodes {
     const node = this.#plan.nodes.find((planned) => planned.id === id)
     if (node === undefined) throw usageFailure(`there is no node ${id}: the nodes are ${this.ids.join(', ')}.`)
     const registry = ['samsa.schema.registry.listener', this.#registryUrls.get(id) ?? ''] as const
-    return resolveConfig(
-      new Map([registry, ...configsOf(this.#plan, node)].map(([name, value]) => [name, { value, where: 'set' }])),
-    )
+    const entries = [registry, ...configsOf(this.#plan, node)]
+    const config =
+      this.#configs.get(id) ?? resolveConfig(new Map(entries.map(([name, value]) => [name, { value, where: 'set' }])))
+    this.#configs.set(id, config)
+    return config
   }
 }
 
