@@ -1,6 +1,6 @@
 /**
  * The age of stored state. It is the time that has passed since the state's timestamp, except that state does not age
- * while its cluster is saved, and ages at once when a test skips time. Every rule for the expiry of state uses it.
+ * while its cluster is saved, and ages immediately when a test skips time. Every rule for expiry uses it.
  *
  * A saved period also applies to new topics, because stream programs give their output the timestamps of their input.
  */

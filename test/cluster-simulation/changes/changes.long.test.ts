@@ -19,7 +19,8 @@ for (const trouble of ['paused', 'dead'])
   t.test(`a ${trouble} broker delays changes only until its lease has ended, and fails none`, async (t) => {
     const results = await makeChanges(seed, trouble)
     t.strictSame(staleIn(results), [])
-    const delays = results.filter(({ tookMs }) => tookMs > 900).map(({ tookMs }) => Math.round(tookMs / 1000))
+    // The rest of the lease is between half a second and a second, depending on the time of the last heartbeat.
+    const delays = results.filter(({ tookMs }) => tookMs > 400).map(({ tookMs }) => Math.round(tookMs / 1000))
     t.strictSame(delays, [1, 1], 'the first change waits a second, and the first revocation for the rest of the lease')
   })
 

@@ -87,7 +87,6 @@ export class BrokerCut {
       stuck = new Set(this.#committing().filter((id) => earlier.has(id)))
     }
     if (stuck.size === 0) return
-    markReached('a backup finds a stuck commit')
     this.#stuck = stuck
     this.#omit(
       transactionsTopic,
