@@ -1,4 +1,4 @@
-/** Keeps text that a client has chosen from passing for a log line of its own. */
+/** Prevents log injection through text that a client has chosen, such as a group id. */
 
 /** Escapes the characters that start a new line, or return to the start of the current one. */
 export function singleLine(text: string): string {

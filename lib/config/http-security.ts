@@ -86,18 +86,19 @@ function isOpen({ saslOf, certificatesOf }: Pick<HttpSecurity, 'saslOf' | 'certi
 
 /** Returns the requirements that follow from the client listener, and from the keys of the given schemes. */
 function requirements(config: BrokerConfig, from: readonly string[], ofBrokers: string): Requirements {
-  const texts = config[explicit]
+  const explicitValues = config[explicit]
   const requiresCertificate = (listener: string): boolean =>
-    listenerConfig(config, texts, listener)['ssl.client.auth'] === 'required'
-  const ownSasl = from.find((scheme) => texts.has(mechanismsKey(scheme)))
-  const hasOwnCertificates = from.includes('HTTPS') && texts.has(certificatesKey) && requiresCertificate('HTTPS')
+    listenerConfig(config, explicitValues, listener)['ssl.client.auth'] === 'required'
+  const ownSasl = from.find((scheme) => explicitValues.has(mechanismsKey(scheme)))
+  const hasOwnCertificates =
+    from.includes('HTTPS') && explicitValues.has(certificatesKey) && requiresCertificate('HTTPS')
   const client = authenticationListener(config)?.name
   const followsSasl =
     client === undefined ? (config['authorizer.class.name'] ?? '') !== '' : protocolOf(config, client).sasl
   const followsCertificates = client !== undefined && protocolOf(config, client).tls && requiresCertificate(client)
   return {
     saslOf: ownSasl ?? (followsSasl ? (client ?? ofBrokers) : undefined),
-    // An own certificate requirement adds to the password that a client listener requires, and never replaces it.
+    // A certificate that the HTTPS keys require never replaces the password that a client listener requires.
     certificatesOf: hasOwnCertificates ? 'HTTPS' : followsCertificates && ownSasl === undefined ? client : undefined,
     hasOwnSasl: ownSasl !== undefined,
     ownKey: ownSasl === undefined ? (hasOwnCertificates ? certificatesKey : undefined) : mechanismsKey(ownSasl),

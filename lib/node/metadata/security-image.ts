@@ -98,7 +98,7 @@ export class SecurityDraft {
     this.#quotas = new MapDraft(quotas)
   }
 
-  /** `offset` is that of the record's entry, or the last offset of its snapshot. */
+  /** Applies a record. `offset` is the offset of the record's log entry, or the last offset of its snapshot. */
   apply(record: SecurityRecord, offset: Offset): void {
     switch (record.type) {
       case 'acl': {

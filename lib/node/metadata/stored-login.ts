@@ -1,6 +1,6 @@
 /**
- * The rule for all logins with a password that the cluster stores: a login belongs to one incarnation of its user.
- * A node that was paused or isolated can see a deletion and a new creation as one change, so the name is not enough.
+ * Ties a session that has authenticated with a stored password to one incarnation of its user. The name is not enough,
+ * because a node that was paused or isolated can see the deletion and the recreation of a user as one change.
  */
 import type { Offset } from '../../common/ids.ts'
 import { credentialVersion } from './credential-version.ts'
@@ -9,7 +9,7 @@ import { existsSince } from './security-image.ts'
 
 type UserImage = Pick<MetadataImage, 'endOffset' | 'security'>
 
-/** A login. Its owner should call `isValid` after each change of the credentials. */
+/** A successful authentication with a stored password. Call `isValid` after each change of the credentials. */
 export class StoredLogin {
   readonly principal: string
   readonly #image: () => UserImage
@@ -26,7 +26,7 @@ export class StoredLogin {
     this.#version = credentialVersion(image().security, principal)
   }
 
-  /** Whether the user has existed without interruption since the login. A changed password is no interruption. */
+  /** Returns whether the user has existed continuously since it authenticated, even if its password has changed. */
   isValid(): boolean {
     const { endOffset, security } = this.#image()
     if (this.#isRevoked || endOffset === this.#confirmedAt) return !this.#isRevoked

@@ -21,7 +21,7 @@ const sweepMs: Millis = 60_000
 /** Beyond this number, a new session replaces an unused one. */
 const keptSessions = 200
 const maxSessions = 1000
-/** The time in which a request still gets its response after its login has ended. Brokers accept no further request. */
+/** Grace period for in-flight responses after a session was revoked or has expired. Brokers reject new requests. */
 const lastResponseMs: Millis = 1000
 /** The longest delay that a timer supports. */
 const maxDelayMs: Millis = 2 ** 31 - 1

@@ -21,7 +21,7 @@ const after = (image, records) =>
 const restored = (image) => complete(decodeSnapshot(complete(encodeSnapshot(image)), image.endOffset, image.epoch))
 const first = after(emptyImage, [store('old'), store('old', 'SCRAM-SHA-512', 'bob')])
 
-/** Logs in, shows the login one later image, and returns whether the login is still valid. */
+/** Authenticates with the first image, and returns whether the login is still valid with the later image. */
 function survives(principal: string, atLogin, later): boolean {
   let image = atLogin
   const login = new StoredLogin(principal, () => image)

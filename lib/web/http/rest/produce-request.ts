@@ -44,13 +44,13 @@ export function* recordsOf(
     return items
   }
   const list = fields.get('records') ?? ''
-  const texts = list.startsWith('[') ? itemsOf(list) : []
-  if (texts.length === 0) throw unprocessable('records may not be empty: expected {"records": [{"value": …}]}.')
+  const recordsJson = list.startsWith('[') ? itemsOf(list) : []
+  if (recordsJson.length === 0) throw unprocessable('records may not be empty: expected {"records": [{"value": …}]}.')
   rejectUnsupported(fields, to)
   const misplaced = ['key', 'partition', 'headers'].find((name) => valueOf(fields, name) !== undefined)
   if (misplaced !== undefined) throw unprocessable(`"${misplaced}" belongs in each record, and not next to "records".`)
   const records: ProducerRecord[] = []
-  for (const text of texts) {
+  for (const text of recordsJson) {
     yield
     if (!text.startsWith('{')) throw unprocessable('A record must be an object with a value.')
     const own = fieldsOf(text)

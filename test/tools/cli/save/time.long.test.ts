@@ -54,7 +54,7 @@ async function clientsOf(dir) {
   return { state, options, admin: new Admin(options), producer: new Producer({ ...options, idempotence: false }) }
 }
 
-/** Reads a topic, and starts again if retention deletes a record that the reader was about to fetch. */
+/** Reads a topic, and retries if retention deletes a record that the reader was about to fetch. */
 const valuesOf = (run, topic) =>
   run(`consume ${topic} --from beginning --exit-at-end --json`).then(
     ({ stdout }) => stdout.split('\n').flatMap((line) => (line === '' ? [] : String(JSON.parse(line).value))),
@@ -271,7 +271,7 @@ withClock('a cluster that was stopped long before it was saved is preserved', 30
 })
 
 withClock(
-  'a cluster that release 0.8.0 has saved is preserved, also when it is saved again',
+  'a cluster that release 0.8.0 has saved is preserved, even when it is saved again',
   60 * dayMs,
   async (t, run, dir) => {
     const saved = join(home, '.samsa', 'saved')

@@ -26,7 +26,7 @@ function spansOf(line: string): string {
 /** Returns an image that repeats after `totalMs`. A viewer without animations shows the last frame. */
 export function animationOf(frames: readonly Frame[], totalMs: number, columns: number): string {
   const rows = Math.max(...frames.map(({ lines }) => lines.length))
-  const texts: string[] = []
+  const elements: string[] = []
   for (let row = 0; row < rows; row++) {
     const changes = frames.filter(({ lines }, index) => lines[row] !== frames[index - 1]?.lines[row])
     for (const [index, { atMs, lines }] of changes.entries()) {
@@ -34,7 +34,7 @@ export function animationOf(frames: readonly Frame[], totalMs: number, columns: 
       const next = changes[index + 1]
       const times = [0, atMs, ...(next === undefined ? [] : [next.atMs])].map((ms) => +(ms / totalMs).toFixed(4))
       const values = ['0', '1', '0'].slice(0, times.length)
-      texts.push(
+      elements.push(
         `<text x="${margin}" y="${margin + (row + 0.75) * rowHeight}" opacity="${values.at(-1)}">${spansOf(lines[row])}` +
           `<animate attributeName="opacity" values="${values.join(';')}" keyTimes="${times.join(';')}" ` +
           `calcMode="discrete" dur="${totalMs}ms" repeatCount="indefinite"/></text>`,
@@ -47,7 +47,7 @@ export function animationOf(frames: readonly Frame[], totalMs: number, columns: 
     '<style>text { white-space: pre; font: 14px Menlo, Consolas, "DejaVu Sans Mono", monospace }</style>',
     `<rect width="${width}" height="${height}" rx="8" fill="#0d1117"/>`,
     '<g fill="#e6edf3" xml:space="preserve">',
-    ...texts,
+    ...elements,
     '</g></svg>\n',
   ].join('\n')
 }
