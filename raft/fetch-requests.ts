@@ -55,13 +55,17 @@ function serveFetch(state: State, role: Leader, from: ReplicaKey, request: Fetch
   }
 }
 
-/** Completes the waiting fetches that have new entries or a new high watermark, or have waited long enough. */
+/**
+ * Completes the waiting fetches that have new entries or a new high watermark. Once one fetch has waited long enough,
+ * the others are completed too, so that an idle leader wakes up once for all its followers.
+ */
 export function completeFetches(state: State, role: Leader): void {
-  for (const progress of role.voters.values()) completeFetch(state, role, progress)
-  for (const progress of role.observers.values()) completeFetch(state, role, progress)
+  const replicas = [...role.voters.values(), ...role.observers.values()]
+  const wait = replicas.some(({ pendingFetch }) => (pendingFetch?.ticks ?? Infinity) <= 0) ? 'over' : 'lasts'
+  for (const progress of replicas) completeFetch(state, role, progress, wait)
 }
 
-function completeFetch(state: State, role: Leader, progress: Progress): void {
+function completeFetch(state: State, role: Leader, progress: Progress, wait: 'over' | 'lasts'): void {
   const { pendingFetch } = progress
   if (pendingFetch === undefined) return
   const { position } = pendingFetch
@@ -69,7 +73,7 @@ function completeFetch(state: State, role: Leader, progress: Progress): void {
   // A follower can apply the high watermark only up to the end of its own log.
   const hasNews =
     position.offset < state.log.endOffset || Math.min(highWatermark ?? 0, position.offset) > pendingFetch.highWatermark
-  if (!hasNews && pendingFetch.ticks > 0) return
+  if (!hasNews && wait === 'lasts') return
   progress.pendingFetch = undefined
   const result = entriesFrom(state, position.offset, highWatermark)
   send(state, progress.key, { type: 'fetchResponse', epoch: state.epoch, leader: state.self, position, result })

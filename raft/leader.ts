@@ -1,6 +1,6 @@
 /** Leaders: the start and end of an epoch, the high watermark, check-quorum, and leadership transfer. */
 import { assert } from '../lib/common/assert.ts'
-import type { Offset } from '../lib/common/ids.ts'
+import type { Offset, Ticks } from '../lib/common/ids.ts'
 import { markReached } from '../lib/common/mark.ts'
 import { isVoter, majority, replicaName, sameReplica, type ReplicaKey } from './replica.ts'
 import type { Leader, Progress } from './roles.ts'
@@ -103,14 +103,12 @@ export function hasCommittedInEpoch(state: State, role: Leader): boolean {
 
 /** Advances the timers of a leader. It resigns when it has not heard from a majority in time (check-quorum). */
 export function tickLeader(state: State, role: Leader): void {
-  const { checkQuorumTicks, fetchWaitTicks, retryTicks } = state.options
+  const { checkQuorumTicks, retryTicks } = state.options
   let reachable = isVoter(state.log.voters, state.self) ? 1 : 0
   for (const progress of role.voters.values()) {
     tickProgress(progress)
     if (progress.silentTicks < checkQuorumTicks) reachable++
-    // Resend BeginEpoch sooner to a voter that has not fetched in this epoch, because it may not know the leader. For
-    // any other voter, allow for the time that its fetch waits at the leader.
-    const overdueTicks = progress.silentTicks - (progress.fetchOffset === 0 ? 0 : fetchWaitTicks)
+    const overdueTicks = overdueTicksOf(state, progress)
     if (overdueTicks > 0 && overdueTicks % retryTicks === 0) sendBeginEpoch(state, progress.key)
   }
   for (const [name, progress] of role.observers) {
@@ -122,6 +120,33 @@ export function tickLeader(state: State, role: Leader): void {
     return
   }
   if (role.transfer !== undefined && --role.transfer.ticks <= 0) role.transfer = undefined
+}
+
+/**
+ * Returns the time since a voter should have fetched. A voter that has not fetched in this epoch may not know the
+ * leader, so it is overdue at once. For any other voter, this allows for the time that its fetch waits at the leader.
+ */
+function overdueTicksOf({ options }: State, { silentTicks, fetchOffset }: Progress): Ticks {
+  return silentTicks - (fetchOffset === 0 ? 0 : options.fetchWaitTicks)
+}
+
+/** Returns the number of the first tick at which `tickLeader` does more than count, or a waiting fetch expires. */
+export function ticksUntilLeaderActs(state: State, role: Leader): Ticks {
+  const { checkQuorumTicks, retryTicks } = state.options
+  let ticks = role.transfer?.ticks ?? Infinity
+  let reachable = isVoter(state.log.voters, state.self) ? 1 : 0
+  for (const progress of role.voters.values()) {
+    const overdueTicks = overdueTicksOf(state, progress)
+    const resendTicks = retryTicks - (overdueTicks < 0 ? overdueTicks : overdueTicks % retryTicks)
+    ticks = Math.min(ticks, resendTicks, progress.pendingFetch?.ticks ?? Infinity)
+    if (progress.silentTicks >= checkQuorumTicks) continue
+    reachable++
+    ticks = Math.min(ticks, checkQuorumTicks - progress.silentTicks)
+  }
+  for (const { silentTicks, pendingFetch } of role.observers.values())
+    ticks = Math.min(ticks, checkQuorumTicks - silentTicks, pendingFetch?.ticks ?? Infinity)
+  // A change of the voters can leave the leader without a reachable majority.
+  return reachable < majority(state.log.voters.length) ? 1 : ticks
 }
 
 function tickProgress(progress: Progress): void {

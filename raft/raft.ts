@@ -13,7 +13,7 @@
  * chunks.
  */
 import { assert, unreachable } from '../lib/common/assert.ts'
-import type { Epoch, NodeId, Offset } from '../lib/common/ids.ts'
+import type { Epoch, NodeId, Offset, Ticks } from '../lib/common/ids.ts'
 import { becomeProspective, countOwnVote, handleVoteResponse, tickElection } from './election.ts'
 import { completeFetches, handleFetchRequest, handleFetchSnapshotRequest } from './fetch-requests.ts'
 import {
@@ -27,7 +27,14 @@ import {
   tickUnattached,
 } from './follower.ts'
 import { checkInvariants } from './invariants.ts'
-import { advanceHighWatermark, finishTransfer, hasCommittedInEpoch, resign, tickLeader } from './leader.ts'
+import {
+  advanceHighWatermark,
+  finishTransfer,
+  hasCommittedInEpoch,
+  resign,
+  tickLeader,
+  ticksUntilLeaderActs,
+} from './leader.ts'
 import { Log, type LogWrite, type RestoredLog } from './log.ts'
 import {
   addVoter,
@@ -165,6 +172,16 @@ export class Raft {
       default:
         return unreachable(role)
     }
+  }
+
+  /**
+   * The number of the first tick that can have an effect, which is 1 for the next tick, or Infinity. The earlier ticks
+   * only count the time, so the driver may sleep, and perform them just before its next call.
+   */
+  get ticksUntilDue(): Ticks {
+    const { role } = this.#state
+    if (role.kind === 'follower') return Math.max(1, Math.min(role.timeoutTicks, role.fetchTicks ?? Infinity))
+    return role.kind === 'leader' ? Math.max(1, ticksUntilLeaderActs(this.#state, role)) : 1
   }
 
   /** Handles a message. The driver has checked its address with `deliveryError`. */

@@ -11,6 +11,7 @@ import { epochOfEntry } from './raft-sender.ts'
 
 /** The time after which a write is considered stalled if the disk is known to be full. */
 const fullDiskStallMs: Millis = 2000
+const stallCheckTicks: Ticks = 3
 
 /** Dependencies of the log writer. */
 export interface LogWriterDeps {
@@ -59,6 +60,11 @@ export class LogWriter {
     const limitMs = isFull ? Math.min(this.#deps.stallMs, fullDiskStallMs) : this.#deps.stallMs
     if (this.#writeTicks * this.#deps.tickMs < limitMs) return undefined
     return isFull ? 'full' : 'slow'
+  }
+
+  /** The number of the next tick at which `stall` must be checked. The disk can become full at any time. */
+  get ticksUntilDue(): Ticks {
+    return this.#writeTicks === undefined ? Infinity : stallCheckTicks - (this.#writeTicks % stallCheckTicks)
   }
 
   /** Advances the stall timer. */

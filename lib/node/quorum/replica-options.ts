@@ -95,14 +95,6 @@ export interface ReplicaDeps {
   readonly onFailure: (error: Error) => void
 }
 
-/**
- * Returns how often a replica wakes up while it knows a leader. These wakeups are the largest cost of an idle node, and
- * the timeouts that apply then are long enough to be checked less often.
- */
-export function steadyWakeupMs({ tickMs, fetchTimeoutMs, stallMs }: ReplicaTimes): Millis {
-  return tickMs * Math.min(3, Math.max(1, Math.floor(Math.min(fetchTimeoutMs, stallMs) / (16 * tickMs))))
-}
-
 /** Limits the size of the fetch response header, which lists the length of each entry. */
 const maxFetchEntries = 10_000
 

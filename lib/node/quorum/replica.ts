@@ -5,7 +5,6 @@
  */
 import { assert } from '../../common/assert.ts'
 import type { Epoch, Millis, NodeId, Offset, Ticks } from '../../common/ids.ts'
-import type { Timer } from '../../common/deps.ts'
 import { EventHistory } from '../events/event-history.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Payload, PeerIdentity } from '../rpc/types.ts'
@@ -21,17 +20,12 @@ import { OwnEntries } from './own-entries.ts'
 import { type LogView, PendingCommits } from './pending-commits.ts'
 import { type Delivery, RaftReceiver } from './raft-receiver.ts'
 import { RaftSender } from './raft-sender.ts'
-import {
-  defaultReplicaTimes,
-  raftOptions,
-  type ReplicaOptions,
-  type ReplicaDeps,
-  steadyWakeupMs,
-} from './replica-options.ts'
+import { defaultReplicaTimes, raftOptions, type ReplicaOptions, type ReplicaDeps } from './replica-options.ts'
 import { LeadershipLostError, type MetadataReplica, type ProposedEntry, type ProposeResult } from './replica-types.ts'
 import { restoreReplica, type RestoredReplica } from './restore.ts'
 import { Snapshots } from './snapshots.ts'
 import { StatusChanges } from './status-changes.ts'
+import { Ticker } from './ticker.ts'
 import type { HistoryEntry, MetadataListener } from './types.ts'
 
 const defaultFetchBytes = 1 << 20
@@ -73,9 +67,7 @@ class Replica implements MetadataReplica {
   #state: 'open' | 'closed' | 'failed' = 'open'
   #drainState: 'idle' | 'scheduled' | 'running' | 'again' = 'idle'
   readonly #tickMs: number
-  readonly #steadyWakeupMs: number
-  #tickedMs: number
-  #timer: Timer | undefined
+  readonly #ticker: Ticker
 
   constructor(options: ReplicaOptions, deps: ReplicaDeps, { restored, image, quorumState }: RestoredReplica) {
     const { self, clusterId, maxFetchBytes = defaultFetchBytes } = options
@@ -130,11 +122,32 @@ class Replica implements MetadataReplica {
       onFork: (proof, leader) => this.#forked(proof, leader),
     })
     this.#tickMs = times.tickMs
-    this.#steadyWakeupMs = steadyWakeupMs(times)
-    this.#tickedMs = clock.monotonic()
+    this.#ticker = this.#createTicker()
     // A single voter elects itself immediately.
     if (raft.log.voters.length === 1) this.#do(() => raft.tick())
-    this.#scheduleTick()
+    else this.#ticker.schedule()
+  }
+
+  #createTicker(): Ticker {
+    const { clock } = this.#deps
+    const advance = (ticks: Ticks): void => {
+      for (let i = 0; i < (this.#isStarting ? ticks * startupTickFactor : ticks); i++) this.#raft.tick()
+      this.#writer.tick(ticks)
+    }
+    const ticksUntilDue = (): Ticks => Math.min(this.#raft.ticksUntilDue, this.#writer.ticksUntilDue)
+    return new Ticker({
+      clock,
+      tickMs: this.#tickMs,
+      ticksUntilDue,
+      ticksUntilTimeout: () => (this.#raft.role.kind === 'follower' ? this.#raft.role.timeoutTicks : ticksUntilDue()),
+      wakeAt: () => this.#snapshots.dueAt,
+      skip: advance,
+      run: (ticks) =>
+        this.#do(() => {
+          advance(ticks)
+          this.#writer.resignIfStalled()
+        }),
+    })
   }
 
   #createSnapshots(options: ReplicaOptions, onFailure: (error: unknown) => void): Snapshots {
@@ -181,7 +194,7 @@ class Replica implements MetadataReplica {
   }
 
   silentMs({ silentTicks }: { readonly silentTicks: Ticks }): Millis {
-    return silentTicks * this.#tickMs + this.#deps.clock.monotonic() - this.#tickedMs
+    return silentTicks * this.#tickMs + this.#ticker.uncountedMs
   }
 
   subscribe(listener: MetadataListener): () => void {
@@ -286,7 +299,7 @@ class Replica implements MetadataReplica {
   }
 
   #stop(reason: string): void {
-    this.#timer?.cancel()
+    this.#ticker.close()
     const error = new LeadershipLostError(reason)
     this.#pendingCommits.close(error)
     this.#loader.close(error)
@@ -342,6 +355,7 @@ class Replica implements MetadataReplica {
    */
   #change<T>(change: () => T): T {
     try {
+      this.#ticker.catchUp()
       return change()
     } catch (error) {
       this.#fail(error)
@@ -352,8 +366,10 @@ class Replica implements MetadataReplica {
   #do(action: () => void): void {
     if (this.#state !== 'open') return
     try {
+      this.#ticker.catchUp()
       action()
       this.#drain()
+      if (this.#state === 'open') this.#ticker.schedule()
     } catch (error) {
       this.#fail(error)
     }
@@ -456,24 +472,6 @@ class Replica implements MetadataReplica {
       isRecovering: this.#writer.isRecovering,
       isUnverified: this.#raft.isUnverified,
     })
-  }
-
-  #scheduleTick(): void {
-    if (this.#state !== 'open') return
-    const { kind } = this.#raft.role
-    const delayMs = kind === 'leader' || kind === 'follower' ? this.#steadyWakeupMs : this.#tickMs
-    this.#timer = this.#deps.clock.after(delayMs, () => this.#tick())
-  }
-
-  #tick(): void {
-    const ticks = Math.floor((this.#deps.clock.monotonic() - this.#tickedMs) / this.#tickMs)
-    this.#tickedMs += ticks * this.#tickMs
-    this.#do(() => {
-      for (let i = 0; i < (this.#isStarting ? ticks * startupTickFactor : ticks); i++) this.#raft.tick()
-      this.#writer.tick(ticks)
-      this.#writer.resignIfStalled()
-    })
-    this.#scheduleTick()
   }
 
   /**

@@ -2,7 +2,7 @@
  * Takes snapshots of the metadata and serves them in chunks. The log is kept from the end of the previous snapshot, so
  * that a follower that lags a little can still fetch entries.
  */
-import type { Offset } from '../../common/ids.ts'
+import type { Millis, Offset } from '../../common/ids.ts'
 import type { Clock, Logger } from '../../common/deps.ts'
 import { markReached } from '../../common/mark.ts'
 import type { MetadataImage } from '../metadata/image.ts'
@@ -62,6 +62,13 @@ export class Snapshots {
   applied(entries: number, bytes: number): void {
     this.#entriesSince += entries
     this.#bytesSince += bytes
+  }
+
+  /** The time of the clock at which `takeIfDue` must be called even without new entries, or Infinity. */
+  get dueAt(): Millis {
+    const { afterMs } = this.#options
+    const takeAt = afterMs > 0 && this.#entriesSince > 0 ? this.#lastMs + afterMs : Infinity
+    return Math.min(takeAt, this.#served?.untilMs ?? Infinity)
   }
 
   /** Takes a snapshot of `image` if one is due. */

@@ -32,9 +32,10 @@ export function expectProgress(world: World): boolean {
     world.now + 100 * (40 * options.electionTicks + 10 * options.fetchTimeoutTicks + 10 * roundTrip) + catchUp
   let accepted: { readonly offset: number; readonly epoch: number } | undefined
   for (;;) {
-    const leader = core.find((node) => node.raft?.role.kind === 'leader')?.raft
-    if (leader !== undefined && leader.epoch !== accepted?.epoch) {
-      const proposal = leader.propose(1)
+    const leader = core.find((node) => node.raft?.role.kind === 'leader')
+    if (leader !== undefined && leader.raft.epoch !== accepted?.epoch) {
+      const proposal = leader.raft.propose(1)
+      leader.drain()
       if (proposal.kind === 'appended') accepted = { offset: proposal.baseOffset, epoch: proposal.epoch }
     }
     if (accepted !== undefined && hasConverged(core, accepted)) return true

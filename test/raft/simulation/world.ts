@@ -142,8 +142,25 @@ export class World {
   #tick(node: SimulatedNode): void {
     const around = this.around(node)
     around.ticks++
-    node.raft?.tick()
+    if ((node.raft?.ticksUntilDue ?? 1) > 1) this.#tickWithoutEffect(node)
+    else node.raft?.tick()
     this.#checkQuorum(node)
+  }
+
+  /** R23: a driver sleeps through the ticks that are not due, so they must not have an effect. */
+  #tickWithoutEffect(node: SimulatedNode): void {
+    const { raft } = node
+    const observe = () => {
+      const { role, ticksUntilDue } = raft
+      return { role, ticksUntilDue, observers: role.observers?.size, transfer: role.transfer }
+    }
+    const expected = observe()
+    expected.ticksUntilDue--
+    raft.tick()
+    const changed = Object.keys(expected).filter((key) => observe()[key] !== expected[key])
+    if (node.drain()) changed.push('output')
+    if (changed.length > 0)
+      throw new Violation('R23', `an early tick of node ${node.id} changed: ${changed.join(', ')}`)
   }
 
   /** R22: a leader that gets no fetches from a majority must resign in time. */
