@@ -67,6 +67,32 @@ t.test('pipelined Produce requests run concurrently, and responses are sent in r
   t.equal(fixture.memory.heldBytes, 0, 'all memory is released')
 })
 
+t.test('five Produce requests of 1 MiB overlap, but requests of 4 MiB take turns', async (t) => {
+  for (const [mebibytes, expected] of [
+    [1, [5, 5]],
+    [4, [1, 2]],
+    [7, [1, 2]],
+  ]) {
+    const fixture = await Fixture.start(t)
+    const client = await fixture.client(t)
+    const topicData = [{ name: 'a', partitionData: [{ index: 0, records: [Buffer.alloc(mebibytes << 20)] }] }]
+    client.send(...range(5).map((id) => encodeRequest(produce, 9, id, 'c', { acks: -1, timeoutMs: 1, topicData })))
+    const started = []
+    for (const count of expected) {
+      await until(`${count} requests have started`, () => fixture.produced.length >= count)
+      await settledOn(t, () => fixture.memory.heldBytes)
+      started.push(fixture.produced.length)
+      fixture.produced[0].answer.resolve({ responses: [] })
+    }
+    t.strictSame(started, expected, `${mebibytes} MiB`)
+    await until('all requests have their responses', () => {
+      for (const { answer } of fixture.produced) answer.resolve({ responses: [] })
+      return client.frames.length === 5
+    })
+    t.strictSame(client.correlations, range(5))
+  }
+})
+
 t.test('a request that cannot run concurrently waits for all earlier requests on its connection', async (t) => {
   const fixture = await Fixture.start(t)
   const client = await fixture.client(t)
