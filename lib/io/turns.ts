@@ -47,6 +47,8 @@ const resolved = Promise.resolve()
 /** The scheduler of one node. Its queues are bounded, because a connection or a job queues one step at a time. */
 export class Turns {
   readonly clock: Clock
+  /** Called with the time at which a slice begins. It must not throw. */
+  onWork: ((at: Millis) => void) | undefined
   readonly #budgetMs: Millis
   /**
    * The time used since the queues were last served. It may span many turns, because detecting each new turn would
@@ -85,6 +87,7 @@ export class Turns {
       this.#remote = remote
       this.#began = this.clock.monotonic()
       this.#endOfPass.scheduleLast()
+      this.onWork?.(this.#began)
       return true
     }
     this.#remote ??= remote
@@ -212,6 +215,7 @@ export class Turns {
       this.#began = this.clock.monotonic()
       this.#outlastsPass = true
       afterCallbacks(() => this.#served(kind, queue))
+      this.onWork?.(this.#began)
       return run()
     }
     this.#endTurn()

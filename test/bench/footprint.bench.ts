@@ -4,11 +4,12 @@
  *   footprint.bench.js FOLDER [rounds]
  */
 import { execFileSync } from 'node:child_process'
+import { setMaxListeners } from 'node:events'
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { Admin, Producer } from '../../lib/client/index.ts'
+import { Admin, Consumer, Producer } from '../../lib/client/index.ts'
 import { range } from '../support/range.ts'
 import { median } from './target.ts'
 
@@ -16,11 +17,15 @@ const [other, rounds = '5'] = process.argv.slice(2)
 if (other === undefined) throw new Error('Expected the folder of a build to compare with.')
 const [settlingMs, idleMs] = [20_000, 10_000]
 
-/** Returns the CPU seconds of running processes, with a finer resolution than /proc/PID/stat has. */
-function secondsOf(pids) {
+/** Sums the number that `pattern` finds in one file of each thread. */
+function sumOfThreads(pids, file, pattern) {
   const threads = pids.flatMap((pid) => readdirSync(`/proc/${pid}/task`).map((id) => `/proc/${pid}/task/${id}`))
-  return threads.reduce((sum, thread) => sum + Number.parseInt(readFileSync(`${thread}/schedstat`, 'utf8')) / 1e9, 0)
+  return threads.reduce((sum, thread) => sum + Number(pattern.exec(readFileSync(`${thread}/${file}`, 'utf8'))[1]), 0)
 }
+
+/** Returns the CPU seconds of running processes, with a finer resolution than /proc/PID/stat has. */
+const secondsOf = (pids) => sumOfThreads(pids, 'schedstat', /^(\d+)/) / 1e9
+const wakeupsOf = (pids) => sumOfThreads(pids, 'status', /^voluntary_ctxt_switches:\s+(\d+)/m)
 
 /** Runs Node.js, and returns its output and its CPU seconds. */
 function run(...words) {
@@ -41,7 +46,7 @@ async function start(build) {
   await admin.createTopic('first', { partitions: 1 })
   await producer.send('first', { value: 'x' })
   const end = () => [samsa('down'), rmSync(folder, { recursive: true })]
-  return { samsa, pids, end, seconds: up.seconds + secondsOf(pids) }
+  return { samsa, bootstrapServers, pids, end, seconds: up.seconds + secondsOf(pids) }
 }
 
 const builds = [resolve('.'), resolve(other)]
@@ -49,7 +54,7 @@ const builds = [resolve('.'), resolve(other)]
 async function compare(title, measure) {
   const results = [[], []]
   for (const round of range(Number(rounds)))
-    for (const side of round % 2 === 0 ? [0, 1] : [1, 0]) results[side].push(await measure(side))
+    for (const side of round % 2 === 0 ? [0, 1] : [1, 0]) results[side].push(await measure(side, round))
   const ratios = results[0].map((seconds, round) => seconds / results[1][round])
   const [middle, low, high] = [median(ratios), Math.min(...ratios), Math.max(...ratios)].map((one) => one.toFixed(2))
   console.log(`| ${title} | ${results.map((one) => median(one).toFixed(2)).join(' | ')} | ${middle} (${low}–${high}) |`)
@@ -61,19 +66,39 @@ const testProgram = (
   await (await createCluster()).stop()`
 const runTest = (side) => run('--input-type=module', '-e', testProgram(builds[side])).seconds
 
+/** Measures both clusters at the same time, so that they share the noise of the machine. */
+async function compareIdle(title, clusters) {
+  await sleep(settlingMs)
+  const read = () => clusters.map(({ pids }) => ({ seconds: secondsOf(pids), wakeups: wakeupsOf(pids) }))
+  const readings = [read()]
+  for (const _ of range(Number(rounds))) readings.push(await sleep(idleMs).then(read))
+  for (const unit of ['seconds', 'wakeups']) {
+    const used = (side, round) => readings[round + 1][side][unit] - readings[round][side][unit]
+    await compare(`${title}, ${unit} in ${idleMs / 1000} s`, used)
+  }
+}
+
+async function addIdleConsumers({ samsa, bootstrapServers }, signal) {
+  samsa('topic', 'create', 'wide', '--partitions', '1000')
+  const consume = async () => {
+    for await (const _ of new Consumer({ bootstrapServers, groupId: 'idle', topics: ['wide'], signal }))
+      throw new Error('The topic has a record.')
+  }
+  await Promise.all(range(10).map(consume))
+}
+
 // These first runs also fill the code caches.
 const clusters = [await start(builds[0]), await start(builds[1])]
 try {
-  await sleep(settlingMs)
-  const windows = [[], []]
-  for (const _ of range(Number(rounds))) {
-    const before = clusters.map(({ pids }) => secondsOf(pids))
-    await sleep(idleMs)
-    clusters.forEach(({ pids }, side) => windows[side].push(secondsOf(pids) - before[side]))
-  }
-  await compare(`three idle nodes, in ${idleMs / 1000} s`, (side) => windows[side].shift())
+  await compareIdle('three idle nodes', clusters)
   for (const side of [0, 1, 0, 1]) void [clusters[side].samsa('topic', 'list'), runTest(side)]
   await compare('`samsa topic list`', (side) => clusters[side].samsa('topic', 'list').seconds)
+  const stop = new AbortController()
+  setMaxListeners(0, stop.signal)
+  const consumers = Promise.all(clusters.map((cluster) => addIdleConsumers(cluster, stop.signal)))
+  await compareIdle('1,000 partitions and ten idle consumers', clusters)
+  stop.abort()
+  await consumers
 } finally {
   for (const { end } of clusters) end()
 }

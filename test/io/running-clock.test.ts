@@ -6,16 +6,49 @@ import { systemClock } from '../../lib/common/system-deps.ts'
 import { RunningClock } from '../../lib/io/running-clock.ts'
 import { SimulatedClock } from '../support/clock.ts'
 
-t.test('idle time counts in full, and a suspension for at most a tenth of a second', async (t) => {
+const suspensions = [
+  ['an idle process', Infinity, () => undefined, 520],
+  ['an idle process with a timeout of 750 ms', 750, () => undefined, 270],
+  ['an idle process with a timeout of 300 ms', 300, () => undefined, 100],
+  ['a process with work', Infinity, (clock, real) => clock.working(real.monotonic()), 100],
+]
+for (const [name, timeoutMs, prepare, countedMs] of suspensions)
+  t.test(`idle time counts in full, and a suspension of ${name} for at most ${countedMs} ms`, async (t) => {
+    const real = new SimulatedClock()
+    const clock = new RunningClock(real, timeoutMs)
+    await real.pass(60_000)
+    t.equal(clock.monotonic(), 60_000)
+    prepare(clock, real)
+    real.suspend(3_600_000)
+    t.equal(clock.monotonic(), 60_000 + Number(countedMs))
+    t.equal(clock.now(), real.now(), 'the wall clock is not affected')
+    clock.close()
+    t.equal(real.timers, 0)
+  })
+
+t.test('after one pause of an idle process, the following pauses are measured in full', async (t) => {
+  const real = new SimulatedClock()
+  const clock = new RunningClock(real)
+  const pauses = []
+  clock.onPause = (pauseMs) => pauses.push(pauseMs)
+  await real.pass(60_000)
+  for (const pauseMs of [1000, 300, 300]) {
+    real.suspend(pauseMs)
+    await real.pass(800)
+  }
+  t.strictSame(pauses, [580, 300, 300])
+})
+
+t.test('an idle process wakes up twice a second, and once more after each piece of work', async (t) => {
   const real = new SimulatedClock()
   const clock = new RunningClock(real)
   await real.pass(60_000)
-  t.equal(clock.monotonic(), 60_000)
-  real.suspend(3_600_000)
-  t.equal(clock.monotonic(), 60_100)
-  t.equal(clock.now(), real.now(), 'the wall clock is not affected')
-  clock.close()
-  t.equal(real.timers, 0)
+  const ticks = []
+  clock.onTick = () => ticks.push(real.monotonic() - 60_000)
+  await real.pass(1200)
+  clock.working(real.monotonic())
+  await real.pass(800)
+  t.strictSame(ticks, [500, 1000, 1200, 1280, 1500, 2000])
 })
 
 t.test('a timer fires after its delay in running time, unless it is cancelled', async (t) => {

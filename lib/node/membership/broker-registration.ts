@@ -8,6 +8,7 @@ import { ApiError, isRetriable } from '../../common/errors.ts'
 import type { BrokerEpoch, DirectoryId, Millis, NodeId, Uuid, TopicPartition } from '../../common/ids.ts'
 import type { Clock, Logger, Timer } from '../../common/deps.ts'
 import { markReached } from '../../common/mark.ts'
+import { untilSharedWakeup } from '../../common/shared-wakeups.ts'
 import type { Verdicts } from '../controller/broker-verdicts.ts'
 import type { ControllerResponses } from '../controller/requests.ts'
 import type { Endpoint } from '../metadata/records.ts'
@@ -210,7 +211,7 @@ export class BrokerRegistration {
     if (this.#stopping) return
     const isUrgent =
       this.#hasNews || this.#reportedFull !== this.#isDiskFull || this.#deps.lease.authority === 'doubtful'
-    const delayMs = isUrgent ? retryMs : this.#options.heartbeatMs
+    const delayMs = isUrgent ? retryMs : untilSharedWakeup(this.#deps.clock.now(), this.#options.heartbeatMs)
     this.#heartbeatTimer = this.#deps.clock.after(delayMs, () => this.#sendHeartbeat())
   }
 

@@ -4,6 +4,7 @@ import { type Address, parseAddress } from '../../common/address.ts'
 import { assert } from '../../common/assert.ts'
 import type { Millis, NodeId, Uuid } from '../../common/ids.ts'
 import type { Timer } from '../../common/deps.ts'
+import { untilSharedWakeup } from '../../common/shared-wakeups.ts'
 import { Connector } from './connector.ts'
 import type { Delegation } from '../../common/delegation.ts'
 import { openDelegated } from './delegation.ts'
@@ -370,7 +371,7 @@ class PeerConnections implements PeerNode, LinkOwner {
     if (this.#sweep !== undefined || this.#connected.size === 0 || this.#stopped) return
     const { clock } = this.deps
     const period = Math.max(1, Math.min(this.limits.pingAfterMs, this.limits.closeAfterMs) / 2)
-    this.#sweep = clock.after(period, () => {
+    this.#sweep = clock.after(untilSharedWakeup(clock.now(), period), () => {
       this.#sweep = undefined
       for (const connection of [...this.#connected]) connection.check()
       this.#scheduleSweep()

@@ -179,13 +179,18 @@ async function bindPorts(options: NodeOptions, shutdown: ShutdownStack, ports: S
 }
 
 function watchEventLoop(
-  { limits, logger, ownsProcess = false }: NodeOptions,
+  { config, limits, logger, ownsProcess = false }: NodeOptions,
   clock: Clock,
   ports: ShutdownStack,
 ): Pick<NodeContext, 'runningClock' | 'turns'> {
-  const runningClock = new RunningClock(clock)
+  const missedHeartbeatsMs = config['broker.session.timeout.ms'] - config['broker.heartbeat.interval.ms']
+  const runningClock = new RunningClock(
+    clock,
+    Math.min(config['controller.quorum.fetch.timeout.ms'], missedHeartbeatsMs),
+  )
   const turns = new Turns(clock, limits?.turnBudgetMs)
   const longTurns = ownsProcess ? new LongTurns({ clock, turns, usage: watchProcessUsage(), logger }) : undefined
+  turns.onWork = (at) => runningClock.working(at)
   runningClock.onTick = (delayMs) => longTurns?.check(delayMs)
   ports.push(() => [runningClock, longTurns].forEach((part) => part?.close()))
   return { runningClock, turns }

@@ -26,12 +26,14 @@ export async function rejectRunningOrphans(dir: string): Promise<void> {
  * files since. Returns false if the directory is unreachable, as during a network file system outage.
  */
 export async function wasDeleted(folder: string, nodeId: number): Promise<boolean> {
+  const errorOf = (path: string): Promise<string | undefined> =>
+    stat(join(folder, basename(path))).then(() => undefined, systemCode)
+  // Every node asks once a second, so the usual result takes only one call.
+  const stateError = await errorOf(statePath('.'))
+  if (stateError === undefined) return false
   const stats = await stat(folder).catch(() => undefined)
   if (stats === undefined) return false
-  if (stats.nlink === 0) return true
-  const files = [statePath('.'), configPath('.', nodeId)].map((path) => join(folder, basename(path)))
-  const errors = await Promise.all(files.map((path) => stat(path).then(() => undefined, systemCode)))
-  return errors.every((code) => code === 'ENOENT')
+  return stats.nlink === 0 || (stateError === 'ENOENT' && (await errorOf(configPath('.', nodeId))) === 'ENOENT')
 }
 
 /**

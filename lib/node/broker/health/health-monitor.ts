@@ -11,6 +11,7 @@ import {
   worseOf,
 } from '../../../common/health/reports.ts'
 import type { BrokerEpoch, Millis, NodeId } from '../../../common/ids.ts'
+import { untilSharedWakeup } from '../../../common/shared-wakeups.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 import { lateAfterMs, Lateness, type LatenessLimits } from '../../replication/lateness.ts'
 import { lateFollowers } from '../../replication/slow-followers.ts'
@@ -58,6 +59,8 @@ interface Peer {
   own: Standing
   /** Whether the peer considers itself slow only because of a probation. */
   isOwnRecovered: boolean
+  /** The last time at which the peer reported on its own that it is slow. */
+  reportedAt: Millis
   /** The last time at which the peer acknowledged records of any partition. */
   advancedAt: Millis
   roundTripMs: Millis
@@ -157,10 +160,11 @@ export class HealthMonitor {
     return this.standingOf(this.#options.nodeId)
   }
 
-  /** Records that a peer considers itself slow, until its response to a ping reports otherwise. */
+  /** Records that a peer considers itself slow, until its response to a later ping reports otherwise. */
   reportedSlow(nodeId: NodeId): void {
     const peer = this.#peerOf(nodeId)
-    if (peer !== undefined) Object.assign(peer, { own: 'slow', isOwnRecovered: false })
+    if (peer !== undefined)
+      Object.assign(peer, { own: 'slow', isOwnRecovered: false, reportedAt: this.#deps.clock.monotonic() })
   }
 
   get report(): HealthReport {
@@ -182,11 +186,17 @@ export class HealthMonitor {
     return { ...this.report, costs }
   }
 
-  /** The verdicts for a heartbeat. */
+  /** The verdicts for a heartbeat. The controller must not learn that this broker is slow before its peers do. */
   get verdicts(): { own: Standing } & Record<'slowPeers' | 'goodPeers' | 'recovered', readonly NodeId[]> {
     const slowPeers = this.#peersThatAre('slow')
     const recovered = [this.#options.nodeId, ...slowPeers].filter(this.isRecovered)
-    return { own: this.ownStanding, slowPeers, goodPeers: this.#peersThatAre('good'), recovered }
+    const isUntold = this.ownStanding === 'slow' && !this.#slow.includes(this.#options.nodeId)
+    return {
+      own: isUntold ? 'undecided' : this.ownStanding,
+      slowPeers,
+      goodPeers: this.#peersThatAre('good'),
+      recovered,
+    }
   }
 
   #peersThatAre(standing: Standing): readonly NodeId[] {
@@ -261,6 +271,7 @@ export class HealthMonitor {
       pings: [],
       own: 'good',
       isOwnRecovered: false,
+      reportedAt: -Infinity,
       advancedAt: -Infinity,
       roundTripMs: -1,
       pingedAt: -Infinity,
@@ -276,7 +287,8 @@ export class HealthMonitor {
   }
 
   #pingAll(): void {
-    this.#pingTimer = this.#deps.clock.after(this.#options.pingIntervalMs, () => this.#pingAll())
+    const { clock } = this.#deps
+    this.#pingTimer = clock.after(untilSharedWakeup(clock.now(), this.#options.pingIntervalMs), () => this.#pingAll())
     this.#updatePeers()
     for (const [nodeId, peer] of this.#peers) this.#ping(nodeId, peer)
     this.#check()
@@ -297,9 +309,10 @@ export class HealthMonitor {
       const { standing: own = 'good', isRecovered = false } = response
       this.#waitedFor(peer, oldest)
       peer.pings = peer.pings.filter((at) => at > sentAt)
-      const isNews = peer.own !== own
-      peer.own = own
-      peer.isOwnRecovered = isRecovered
+      // The peer's report uses another connection, and can overtake an older response.
+      const isCurrent = sentAt > peer.reportedAt
+      const isNews = isCurrent && peer.own !== own
+      if (isCurrent) Object.assign(peer, { own, isOwnRecovered: isRecovered })
       peer.roundTripMs = Math.round(clock.monotonic() - sentAt)
       if (peer.roundTripMs <= lateAfterMs)
         peer.distanceMs = Math.min(peer.roundTripMs, peer.distanceMs + distanceStepMs, maxDistanceMs)

@@ -2,9 +2,15 @@
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { untilSharedWakeup } from '../../../common/shared-wakeups.ts'
 import { isMissing } from '../../common/failure.ts'
 
 const checkMs = 1000
+
+/** Resolves when the directories are due for another check. Does not keep the process alive. */
+export function nextDirectoryCheck(): Promise<void> {
+  return delay(untilSharedWakeup(Date.now(), checkMs), undefined, { ref: false })
+}
 
 /** Resolves with an error once the directory has been deleted, moved or replaced. Does not keep the process alive. */
 export async function directoryLoss(dataDir: string): Promise<Error> {
@@ -14,6 +20,6 @@ export async function directoryLoss(dataDir: string): Promise<Error> {
   // Other errors, as in an outage of a network file system, prove nothing.
   const isGone = (): Promise<boolean> =>
     stat(lock, { bigint: true }).then(({ ino }) => ino !== (original ??= ino), isMissing)
-  while (!(await isGone())) await delay(checkMs, undefined, { ref: false })
+  while (!(await isGone())) await nextDirectoryCheck()
   return new Error(`its data directory ${dataDir} was deleted, moved or replaced while it was running`)
 }

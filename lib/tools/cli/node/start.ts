@@ -26,7 +26,7 @@ import { hasProcessTable } from '../../../platform/process-table.ts'
 import { onServiceTermination, reportAborts } from '../../../platform/signals.ts'
 import type { LogLevel } from '../../../common/log-levels.ts'
 import { openControlChannel } from '../../local-cluster/control-channel.ts'
-import { directoryLoss } from './directory-watch.ts'
+import { directoryLoss, nextDirectoryCheck } from './directory-watch.ts'
 import { dataDirOf } from '../../../config/resolve.ts'
 import { reportReady } from '../../local-cluster/ready-pipe.ts'
 
@@ -34,9 +34,6 @@ interface StartFlags extends NodeStartFlags {
   /** Set by "samsa up", which starts the node in the cluster directory. The node writes its ready mark there. */
   readonly background?: true
 }
-
-/** How often a background node checks whether its cluster directory has been deleted. */
-const folderCheckMs = 1000
 
 type Entries = Map<string, ConfigEntry>
 
@@ -84,7 +81,7 @@ export async function nodeStart(flags: StartFlags): Promise<void> {
     if (flags.background === true) {
       await recordReady(node)
       reportReady()
-      exitWhenDirectoryIsDeleted(node.nodeId)
+      void exitWhenDirectoryIsDeleted(node.nodeId)
     }
     // bin/runtime/cached-start.ts saves the code cache after this event.
     ;(process as NodeJS.EventEmitter).emit('samsa:started')
@@ -153,14 +150,9 @@ async function recordReady(node: RunningNode): Promise<void> {
 }
 
 /** Exits after "rm -rf .samsa", because the node's data is gone and no command could find the node. */
-function exitWhenDirectoryIsDeleted(nodeId: number): void {
-  let wasGone = false
-  setInterval(() => {
-    void wasDeleted('.', nodeId).then((isGone) => {
-      if (isGone && wasGone) process.exit(exit.failed)
-      wasGone = isGone
-    })
-  }, folderCheckMs).unref()
+async function exitWhenDirectoryIsDeleted(nodeId: number): Promise<void> {
+  for (let checks = 0; checks < 2; checks = (await wasDeleted('.', nodeId)) ? checks + 1 : 0) await nextDirectoryCheck()
+  process.exit(exit.failed)
 }
 
 /** Exits without a graceful shutdown, because only a restart can recover the node. */

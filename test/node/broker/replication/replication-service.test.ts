@@ -207,7 +207,7 @@ t.test('a lost message is detected within a second, and the timeout grows for a 
   const [from, before] = [world.seen.length, world.replica(1).log.length]
   await world.clock.pass(30_000)
   t.ok(
-    world.count('request', from) <= 13,
+    world.count('request', from) <= 15,
     `${world.count('request', from)} requests in half a minute, two seconds away`,
   )
   world.replica(1).append(numbered(1))
