@@ -96,6 +96,8 @@ try {
   const stop = new AbortController()
   setMaxListeners(0, stop.signal)
   const consumers = Promise.all(clusters.map((cluster) => addIdleConsumers(cluster, stop.signal)))
+  // The new partitions leave the journal in their first minute.
+  await sleep(45_000)
   await compareIdle('1,000 partitions and ten idle consumers', clusters)
   stop.abort()
   await consumers
