@@ -124,7 +124,7 @@ export class TlsTransport implements PeerTransport {
     return false
   }
 
-  /** Whether a certificate has this node's identity, or that of a listed node. An empty subject identifies nobody. */
+  /** Whether a certificate has the identity of this node or of a listed node. An empty subject is no identity. */
   #isNode(other: X509Certificate, own: X509Certificate): boolean {
     const { nodes, principalOf, controllerHosts = [] } = this.#options
     const subject = subjectOf(other)

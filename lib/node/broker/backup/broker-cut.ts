@@ -1,8 +1,8 @@
 /**
  * One broker's part of a backup's cut (docs/internals/storage.md#how-a-backup-works). All methods throw ApiError.
  *
- * A cut omits each partition for which the broker cannot give a complete answer, instead of failing. Clients of every
- * release compare the cut with the metadata, so they retry, or record a gap.
+ * A cut omits each partition that the broker cannot describe completely, instead of failing. Clients of every release
+ * compare the cut with the metadata, so they retry, or record a gap.
  */
 import { releaseAll } from '../../../common/buffer-pool.ts'
 import { maxCommitPauseMs } from '../../../common/backup.ts'
