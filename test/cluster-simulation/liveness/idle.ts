@@ -1,5 +1,8 @@
-/** Counts the wakeups of idle nodes. */
-import { withCluster } from './default-cluster.ts'
+/** Counts the wakeups of idle nodes, and pauses a node that has just been idle. */
+import { reportOf } from '../../../lib/client/admin/health.ts'
+import { systemClock } from '../../../lib/common/system-deps.ts'
+import { delay } from '../../../lib/io/delay.ts'
+import { withClient, withCluster } from './default-cluster.ts'
 
 /** Events that follow each other this closely share a wakeup. */
 const sharedMs = 5
@@ -21,3 +24,21 @@ export function idleWakeups(seed) {
     return (1000 * Math.max(...nodes.map(({ wakeups }) => wakeups))) / durationMs
   })
 }
+
+/** Pauses a node just after it has served a request, and returns the length of the pause that the node reports. */
+export function reportedPause(seed, pauseMs) {
+  return withCluster(seed, { roles: 3 }, async (scenario) => {
+    const { process } = scenario.cluster.nodes[0]
+    const report = () => withClient(scenario, async (client) => reportOf(await connectionOf(client), 1000))
+    await scenario.pass(10_000)
+    await withClient(scenario, async (client) => {
+      await reportOf(await connectionOf(client), 1000)
+      process.pause()
+      await delay(systemClock, pauseMs)
+      process.resume(scenario.world.events.now)
+    })
+    return (await report()).own.eventLoop.waitMs
+  })
+}
+
+const connectionOf = (client) => client.metadata([]).then(() => client.broker(1))
