@@ -3,7 +3,7 @@
  * or blocked in one long call, could not read its sockets, so it must not blame its peers or its disk for the silence.
  *
  * The clock tells a pause from idle time by a timer that fires late. That timer is frequent only while the process has
- * work, or has recently been paused. In an idle process, up to one idle tick of a pause counts as running time.
+ * work, or has recently been paused. An idle process can miss a pause that ends before its next tick.
  *
  * Leases must use the real clock instead, because they end whether or not their holder runs.
  */
@@ -42,7 +42,7 @@ export class RunningClock implements Clock {
   #alertUntil: Millis
   #isClosed = false
 
-  /** `timeoutMs` is the shortest silence for which a peer is blamed. The counted part of a pause never exhausts it. */
+  /** `timeoutMs` is the shortest silence for which a peer is blamed. A missed pause never exhausts it. */
   constructor(real: Clock, timeoutMs: Millis = Infinity) {
     this.#real = real
     this.#idleTickMs = Math.min(maxIdleTickMs, timeoutMs - reservedMs)
@@ -59,9 +59,12 @@ export class RunningClock implements Clock {
     const real = this.#real.monotonic()
     // The process has had no reason to read the clock before its next tick.
     const gapMs = real - Math.max(this.#readAt, this.#tickDueAt - tickMs)
+    // A long pause may have begun at any time since the last reading. A timer that is only a little late is no reason
+    // to discard so much time, because that would delay the failure detectors on a busy machine.
+    const unreadMs = gapMs > 2 * maxStepMs ? real - this.#readAt : gapMs
     this.#readAt = real
     if (gapMs > maxStepMs) {
-      this.#skippedMs += gapMs - maxStepMs
+      this.#skippedMs += unreadMs - maxStepMs
       this.#alertUntil = real + alertMs
       this.onPause?.(gapMs)
     }

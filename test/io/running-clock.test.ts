@@ -7,20 +7,22 @@ import { RunningClock } from '../../lib/io/running-clock.ts'
 import { SimulatedClock } from '../support/clock.ts'
 
 const suspensions = [
-  ['an idle process', Infinity, () => undefined, 520],
-  ['an idle process with a timeout of 750 ms', 750, () => undefined, 270],
-  ['an idle process with a timeout of 300 ms', 300, () => undefined, 100],
-  ['a process with work', Infinity, (clock, real) => clock.working(real.monotonic()), 100],
+  { name: 'a long pause of an idle process', pauseMs: 3_600_000, countedMs: 100 },
+  { name: 'a slightly late tick of an idle process', pauseMs: 560, countedMs: 520 },
+  { name: 'a short pause of an idle process', pauseMs: 450, countedMs: 450 },
+  { name: 'a short pause with a timeout of 750 ms', pauseMs: 450, timeoutMs: 750, countedMs: 100 },
+  { name: 'a short pause with a timeout of 300 ms', pauseMs: 200, timeoutMs: 300, countedMs: 100 },
+  { name: 'a short pause of a process with work', pauseMs: 200, hasWork: true, countedMs: 100 },
 ]
-for (const [name, timeoutMs, prepare, countedMs] of suspensions)
-  t.test(`idle time counts in full, and a suspension of ${name} for at most ${countedMs} ms`, async (t) => {
+for (const { name, pauseMs, timeoutMs, hasWork, countedMs } of suspensions)
+  t.test(`idle time counts in full, and ${name} for ${countedMs} ms`, async (t) => {
     const real = new SimulatedClock()
     const clock = new RunningClock(real, timeoutMs)
     await real.pass(60_000)
     t.equal(clock.monotonic(), 60_000)
-    prepare(clock, real)
-    real.suspend(3_600_000)
-    t.equal(clock.monotonic(), 60_000 + Number(countedMs))
+    if (hasWork) clock.working(real.monotonic())
+    real.suspend(pauseMs)
+    t.equal(clock.monotonic(), 60_000 + countedMs)
     t.equal(clock.now(), real.now(), 'the wall clock is not affected')
     clock.close()
     t.equal(real.timers, 0)

@@ -1,4 +1,4 @@
-/** Counts the wakeups of idle nodes, and pauses a node that has just been idle. */
+/** Counts the wakeups of idle nodes, and pauses them. */
 import { reportOf } from '../../../lib/client/admin/health.ts'
 import { systemClock } from '../../../lib/common/system-deps.ts'
 import { delay } from '../../../lib/io/delay.ts'
@@ -42,3 +42,27 @@ export function reportedPause(seed, pauseMs) {
 }
 
 const connectionOf = (client) => client.metadata([]).then(() => client.broker(1))
+
+/** Pauses all idle nodes at many phases of a second, and returns the number of elections and fencings. */
+export function pauseAll(seed, { configs, pauseMs, controllerLateMs }) {
+  return withCluster(seed, { roles: 3, configs }, async (scenario) => {
+    const { cluster, world } = scenario
+    const { quorum } = cluster.nodes[0].running
+    const { epoch } = quorum.image
+    scenario.watchFencing(cluster.nodes[0])
+    const operator = world.start('operator', world.machine('operator'), () => undefined)
+    await scenario.run(operator, async () => {
+      for (let round = 0; round < 12; round++) {
+        await delay(systemClock, 6000 + 83 * round)
+        const controller = cluster.nodes[quorum.leader - 1]
+        for (const { process } of cluster.nodes) process.pause()
+        await delay(systemClock, pauseMs)
+        for (const node of cluster.nodes) if (node !== controller) node.process.resume(world.events.now)
+        await delay(systemClock, controllerLateMs)
+        controller.process.resume(world.events.now)
+      }
+    })
+    await scenario.pass(2000)
+    return { elections: quorum.image.epoch - epoch, fenced: scenario.fencedHealthy }
+  })
+}

@@ -53,7 +53,7 @@ function monitorWith(ping) {
   return { clock, monitor }
 }
 
-t.test('a heartbeat reports the broker as slow only after its peers have been told', async (t) => {
+t.test('a heartbeat reports the broker as slow immediately, but the peers are told first', async (t) => {
   let isTold = false
   const { clock, monitor } = monitorWith(async (_, nodeId, timeoutMs, slowBroker) => {
     isTold ||= slowBroker === 1
@@ -62,9 +62,7 @@ t.test('a heartbeat reports the broker as slow only after its peers have been to
   await clock.pass(3010)
   monitor.awaitsDisk(Promise.resolve(), 2000)
   await clock.pass(0)
-  t.strictSame([monitor.ownStanding, isTold, monitor.verdicts.own], ['slow', false, 'undecided'])
-  await clock.pass(100)
-  t.strictSame([isTold, monitor.verdicts.own], [true, 'slow'])
+  t.strictSame([isTold, monitor.announceVerdicts().own, isTold], [false, 'slow', true])
 })
 
 t.test('a peer that reports itself as slow stays slow until it responds to a later ping', async (t) => {

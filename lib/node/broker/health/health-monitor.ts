@@ -186,13 +186,13 @@ export class HealthMonitor {
     return { ...this.report, costs }
   }
 
-  /** The verdicts for a heartbeat. The controller must not learn that this broker is slow before its peers do. */
-  get verdicts(): { own: Standing } & Record<'slowPeers' | 'goodPeers' | 'recovered', readonly NodeId[]> {
+  /** Returns the verdicts for a heartbeat. It first tells the peers if they do not know that this broker is slow. */
+  announceVerdicts(): { own: Standing } & Record<'slowPeers' | 'goodPeers' | 'recovered', readonly NodeId[]> {
+    if (this.ownStanding === 'slow' && !this.#slow.includes(this.#options.nodeId)) this.#reportChanges()
     const slowPeers = this.#peersThatAre('slow')
     const recovered = [this.#options.nodeId, ...slowPeers].filter(this.isRecovered)
-    const isUntold = this.ownStanding === 'slow' && !this.#slow.includes(this.#options.nodeId)
     return {
-      own: isUntold ? 'undecided' : this.ownStanding,
+      own: this.ownStanding,
       slowPeers,
       goodPeers: this.#peersThatAre('good'),
       recovered,
