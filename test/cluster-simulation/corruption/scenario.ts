@@ -186,6 +186,7 @@ function truncateFile({ machine: { disk } }: SimulatedNode, batches: readonly Bu
     const others = batches.filter((batch) => !bytes.includes(batch) || bytes.indexOf(batch) + batch.length <= length)
     if (others.length < 6) continue
     disk.files.open(name).truncate(length)
+    disk.cutFiles.add(disk.files.open(name))
     return others
   }
   return batches

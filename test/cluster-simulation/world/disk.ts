@@ -34,6 +34,8 @@ export class Disk {
   isFullOnce = false
   /** Whether data has been corrupted or removed without the knowledge of the process that wrote it. */
   isDamaged = false
+  /** The files that a fault has cut off, so that they lack bytes which their process has synced. */
+  readonly cutFiles = new WeakSet<CachedFile>()
   /** Maximum latency of a flush. Writes take a tenth of it. */
   delayMs: Millis = 4
   readonly #random: Seeded
@@ -149,7 +151,9 @@ export class Disk {
   whyVolatile(path: string, from: number, to: number): string | undefined {
     const name = this.#unsyncedNames.flatMap(({ paths }) => paths).find((one) => isWithin(path, one))
     if (name !== undefined) return `the directory entry of ${name} is not synced`
-    if (this.files.find(path)?.isStored(from, to) === true) return undefined
+    const file = this.files.find(path)
+    if (file !== undefined && file.isStored(from, this.cutFiles.has(file) ? Math.min(to, file.cached.size) : to))
+      return undefined
     return `the disk lacks some of the bytes ${from} to ${to} of ${path}`
   }
 
