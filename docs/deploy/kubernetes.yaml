@@ -77,7 +77,7 @@ spec:
       containers:
         - name: samsa
           # Replace this with the image that you have built from the Dockerfile.
-          image: registry.example.com/samsa:0.8.0
+          image: registry.example.com/samsa:0.9.0
           args: ['--node-id-from-hostname']
           env:
             - name: POD

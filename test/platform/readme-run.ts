@@ -11,7 +11,7 @@ export const readmeRun: PageRun = {
     'npm test': 'it runs this test',
     'samsa chaos run --rate 100 -- samsa chaos kill controller --for 2s': 'test/tools/cli/chaos/scenarios.long.test.ts',
     'npm pack': packed,
-    'npm install --save-dev PATH/samsa-0.8.0.tgz': packed,
+    'npm install --save-dev PATH/samsa-0.9.0.tgz': packed,
     'echo hello | kcat -P -b 127.0.0.1:9092 -t greetings': kcat,
     'kcat -b 127.0.0.1:9092 -X auto.offset.reset=earliest -e -G friends greetings': kcat,
     'samsa up --secure --host ADDRESS': 'test/tools/cli/up/secure.long.test.ts',

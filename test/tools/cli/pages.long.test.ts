@@ -55,7 +55,7 @@ ${firstProgram('docs/test/temporary-clusters.md', '## Inject faults')}`,
       'samsa up --from shop': 'samsa down --wipe; samsa up --from shop',
     },
     omitted: {
-      'npm install --save-dev PATH/samsa-0.8.0.tgz': packed,
+      'npm install --save-dev PATH/samsa-0.9.0.tgz': packed,
     },
   },
   'docs/test/fixtures-by-language.md': {

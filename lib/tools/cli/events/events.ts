@@ -112,7 +112,7 @@ export function eventsFailure(error: unknown): unknown {
     return new Failure(exit.conflict, 'the events cannot be continued from their last offset.', {
       advice: error.message,
     })
-  const text = 'this cluster does not provide events. Only Samsa releases later than 0.8.0 do.'
+  const text = 'this cluster does not provide events. Only Samsa 0.9.0 and later releases do.'
   return isHistoryUnsupported(error) ? new Failure(exit.failed, text, { cause: error }) : error
 }
 
