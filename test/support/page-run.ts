@@ -106,7 +106,7 @@ class Shell {
 function plain(output: string, isExact: boolean): string {
   const text = output
     .replace(slowWritesNotice, '')
-    .replaceAll(/(records to "\w+"), \d partitions/g, '$1')
+    .replaceAll(/(records to "\w+"), [\d…] partitions/g, '$1')
     .replaceAll(/[\d.]+ [kM]?B\b/g, 'SIZE')
     .replaceAll(/[\d.]+ m?s\b/g, 'TIME')
     .trim()
