@@ -124,7 +124,7 @@ export function tickLeader(state: State, role: Leader): void {
 
 /**
  * Returns the time since a voter should have fetched. A voter that has not fetched in this epoch may not know the
- * leader, so it is overdue at once. For any other voter, this allows for the time that its fetch waits at the leader.
+ * leader, so it is immediately overdue. For any other voter, this allows for the wait of its fetch at the leader.
  */
 function overdueTicksOf({ options }: State, { silentTicks, fetchOffset }: Progress): Ticks {
   return silentTicks - (fetchOffset === 0 ? 0 : options.fetchWaitTicks)

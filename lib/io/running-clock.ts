@@ -2,8 +2,8 @@
  * The clock of failure detectors, which counts only the time in which this process ran. A process that was suspended,
  * or blocked in one long call, could not read its sockets, so it must not blame its peers or its disk for the silence.
  *
- * The clock tells a pause from idle time by a timer that fires late. That timer is frequent only while the process has
- * work, or has recently been paused. An idle process can miss a pause that ends before its next tick.
+ * The clock distinguishes a pause from idle time by a timer that fires late. That timer is frequent only while the
+ * process has work, or has recently been paused. An idle process can miss a pause that ends before its next tick.
  *
  * Leases must use the real clock instead, because they end whether or not their holder runs.
  */
@@ -60,7 +60,7 @@ export class RunningClock implements Clock {
     // The process has had no reason to read the clock before its next tick.
     const gapMs = real - Math.max(this.#readAt, this.#tickDueAt - tickMs)
     // A long pause may have begun at any time since the last reading. A timer that is only a little late is no reason
-    // to discard so much time, because that would delay the failure detectors on a busy machine.
+    // to discard all that time, because that would delay the failure detectors on a busy machine.
     const unreadMs = gapMs > 2 * maxStepMs ? real - this.#readAt : gapMs
     this.#readAt = real
     if (gapMs > maxStepMs) {

@@ -5,7 +5,7 @@
 import type { Clock, Timer } from '../../common/deps.ts'
 import type { Millis, Ticks } from '../../common/ids.ts'
 
-/** Limits the ticks that the core must count at once. Only a replica without any peer sleeps for this long. */
+/** Limits the ticks that the core must count in one step. Only a replica without any peer sleeps for this long. */
 const maxSleepMs: Millis = 60_000
 
 /** Dependencies of a ticker. */

@@ -53,7 +53,7 @@ function monitorWith(ping) {
   return { clock, monitor }
 }
 
-t.test('a heartbeat reports the broker as slow immediately, but the peers are told first', async (t) => {
+t.test('a heartbeat reports the broker as slow immediately, but the peers are notified first', async (t) => {
   let isTold = false
   const { clock, monitor } = monitorWith(async (_, nodeId, timeoutMs, slowBroker) => {
     isTold ||= slowBroker === 1

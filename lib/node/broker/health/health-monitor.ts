@@ -186,7 +186,7 @@ export class HealthMonitor {
     return { ...this.report, costs }
   }
 
-  /** Returns the verdicts for a heartbeat. It first tells the peers if they do not know that this broker is slow. */
+  /** Returns the verdicts for a heartbeat. It first notifies peers that do not know that this broker is slow. */
   announceVerdicts(): { own: Standing } & Record<'slowPeers' | 'goodPeers' | 'recovered', readonly NodeId[]> {
     if (this.ownStanding === 'slow' && !this.#slow.includes(this.#options.nodeId)) this.#reportChanges()
     const slowPeers = this.#peersThatAre('slow')
