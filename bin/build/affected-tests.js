@@ -22,10 +22,11 @@ export function affectedTests(tests, changed, dependenciesOf) {
   if (unknown !== undefined) return { tests, unknown }
   const isAffected = (test) => {
     if (tierOf(test) === 'quick' || isNamed(test, 'tidy')) return true
-    const { files, prefixes } = dependenciesOf(test)
+    const { files, prefixes, reads } = dependenciesOf(test)
     return changed.some(
       (path) =>
         files.has(path) ||
+        reads.some((prefix) => path.startsWith(prefix)) ||
         (!path.endsWith('.test.ts') && prefixes.some((prefix) => path.startsWith(prefix))) ||
         (path.startsWith('test/') && [...files.keys()].some((file) => isDataNear(path, file))),
     )

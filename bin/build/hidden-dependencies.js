@@ -10,8 +10,8 @@ export const namesBuild =
 export const buildEntries = [
   { path: 'bin/runtime/program.ts' },
   { path: 'lib/client/index.ts' },
-  { path: 'lib/tools/testing/index.ts', word: /samsa\/testing|testing\.cjs/ },
-  { path: 'lib/tools/streams/index.ts', word: /samsa\/streams|streams\.cjs/ },
+  { path: 'lib/tools/testing/index.ts', word: /(samsa|dist\/tools)\/testing|testing\.cjs/ },
+  { path: 'lib/tools/streams/index.ts', word: /(samsa|dist\/tools)\/streams|streams\.cjs/ },
 ]
 
 /** The files or folders that a source file loads from the build, as a thread, a process or a web page. */
@@ -22,6 +22,7 @@ export const launches = {
   'lib/tools/local-cluster/launch.ts': [`${cli}/node/command.ts`],
   [`${cli}/exec/watchdog.ts`]: [`${cli}/down/command.ts`],
   [`${cli}/node/start.ts`]: [`${cli}/chaos/command.ts`],
+  [`${cli}/page/command.ts`]: [`${cli}/http/command.ts`],
   'lib/web/http/page-files.ts': ['lib/web/page/'],
 }
 
@@ -73,6 +74,7 @@ export const reads = {
   'test/support/packed.ts': ['bin/', 'lib/', 'raft/', 'storage/'],
   'test/support/examples.ts': ['lib/client/', 'lib/common/', 'lib/values/', 'lib/tools/streams/', 'lib/tools/testing/'],
   'test/support/runner/affected-tests.long.test.ts': ['docs/', 'lib/', 'test/'],
+  'test/cluster-simulation/marks.ts': ['lib/node/', 'raft/', 'storage/'],
   'test/packaging/user.ts': ['bin/python/', 'docs/fixtures/'],
   'test/deploy/containers.ts': ['docs/deploy/'],
 }

@@ -74,8 +74,8 @@ function reach(start, edgesOf, isFollowed) {
 }
 
 /**
- * Returns a function that finds the dependencies of a test: the `files` that it can load or read, and the `prefixes`.
- * The prefixes are the paths that the test names, which also cover deleted files.
+ * Returns a function that finds the dependencies of a test: the `files` that it can load, the `prefixes` that it names,
+ * and the paths that it `reads` according to the table. The last two also cover deleted files.
  */
 export async function readDependencies() {
   const { edgesOf, mentionsOf, prefixesOf, listsCommands } = await readProject()
@@ -88,7 +88,8 @@ export async function readDependencies() {
     const isFollowed = ({ word, isCommand }) => word === undefined || (isCommand && runsAnyCommand) || isMentioned(word)
     return {
       files: reach(start, edgesOf, isFollowed),
-      prefixes: ownFiles.flatMap((file) => [...prefixesOf(file), ...(hidden.reads[file] ?? [])]),
+      prefixes: ownFiles.flatMap(prefixesOf),
+      reads: ownFiles.flatMap((file) => hidden.reads[file] ?? []),
     }
   }
 }

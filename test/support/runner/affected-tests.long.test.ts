@@ -67,3 +67,12 @@ t.test('a change selects the quick tier and the long tests that it can affect', 
     t.strictSame(affectedTests(candidates, [path], dependenciesOf).tests, [...always, ...testsOf(affected)], reason)
   }
 })
+
+t.test('a change selects the tests that depend on it without an import', async (t) => {
+  for (const [test, path] of [
+    ['support/runner/affected-tests.long', 'test/integration/cluster.long.test.ts'],
+    ['cluster-simulation/histories.long', 'storage/inspect.ts'],
+    ['platform/user-commands.long', 'lib/tools/streams/index.ts'],
+  ])
+    t.strictSame(affectedTests([test], [path], dependenciesOf).tests, [test], path)
+})
