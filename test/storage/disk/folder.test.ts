@@ -5,6 +5,7 @@ import { basename, dirname, join } from 'node:path'
 import t, { type Test } from 'tap'
 import { DiskFolder } from '../../../storage/disk/disk-folder.ts'
 import { changedFile, type FileFolder, MemoryFolder, readParts, wrapFolder } from '../../../storage/disk/folder.ts'
+import { OverlayFolder } from '../../../storage/disk/overlay-folder.ts'
 import { MemoryDisk } from '../../../storage/memory-disk.ts'
 import { assertRejects } from '../../support/assertions.ts'
 import { range } from '../../support/range.ts'
@@ -127,6 +128,25 @@ t.test('a copy of a memory disk has the same files, and is independent of the or
   t.strictSame(await contentsOf(copy.openSegments()), new Map([['a', text]]))
   copy.openSegments().open('a').truncate(20)
   t.strictSame(await copy.openSegments().list(), [{ name: 'a', bytes: 10 }], 'a truncation does not extend a file')
+})
+
+t.test('an overlay shows shortened, replaced and removed files, and leaves its base unchanged', async (t) => {
+  const { folder: base } = diskFolder(t)
+  for (const name of ['kept', 'shortened', 'replaced', 'removed', 'sub/removed']) {
+    await base.createNested(name)
+    await base.open(name).write([text], 0, true)
+  }
+  const [before, overlay] = [await contentsOf(base), new OverlayFolder(base)]
+  await overlay.open('shortened').shorten(3)
+  await overlay.create('new').write([Buffer.from('x')], 0, true)
+  await overlay.rename('new', 'replaced')
+  for (const name of ['removed', 'sub']) await overlay.remove(name)
+  t.strictSame(Object.fromEntries(await contentsOf(overlay)), {
+    kept: text,
+    shortened: text.subarray(0, 3),
+    replaced: Buffer.from('x'),
+  })
+  t.strictSame(await contentsOf(base), before)
 })
 
 t.test('a listing includes subfolders, except for lost+found', async (t) => {

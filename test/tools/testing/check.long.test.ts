@@ -30,6 +30,7 @@ t.test('reports lost records with their fault, and the error of a scenario', asy
     throw new Error('no invoice')
   }
   await assertRejects(t, cluster.check(scenario, { acks: 1, partitions: 1 }), {
+    cause: { message: 'no invoice' },
     message:
       /^Worst anomaly: lost, after fault 1 at .*: node \d: .*\npartition 0: .*\nThe scenario failed: no invoice\.$/,
   })

@@ -24,6 +24,24 @@ t.test('the package contains the files for every entry point, but no source maps
     for (const path of typeof entry === 'string' ? [entry] : Object.values(entry)) t.ok(paths.includes(path), path)
 })
 
+t.test('every entry point has the functions and classes of the released versions', async (t) => {
+  const released = {
+    samsa: `Admin Consumer InvalidRecordError KafkaError Producer ShareConsumer Transaction TransactionError
+      bytes json schemaCodec text`,
+    'samsa/streams': 'bytes json program schemaCodec sql text trial',
+    'samsa/testing': 'createCluster',
+  }
+  for (const [entry, names] of Object.entries(released)) {
+    const script = `console.log(Object.keys(await import('${entry}')).join(' '))`
+    const exported = (await runChild(process.execPath, ['--input-type=module', '-e', script])).stdout.split(/\s+/)
+    t.strictSame(
+      names.split(/\s+/).filter((name) => !exported.includes(name)),
+      [],
+      entry,
+    )
+  }
+})
+
 t.test('import and require return the same exports, and the process exits', async (t) => {
   const script = `
     Promise.all([import('samsa'), import('samsa/testing'), import('samsa/streams')]).then(([client, testing, streams]) => {

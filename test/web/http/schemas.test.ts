@@ -68,6 +68,19 @@ t.test('reads a GUID from a header, and names the id of an unknown schema or of 
   })
 })
 
+t.test('a .proto file decodes the values without a schema id, next to values that have one', async (t) => {
+  await ask('POST', '/api/topics', { name: 'mixed', partitions: 1 })
+  await ask('POST', '/topics/mixed/records?subject=orders-value', order)
+  await ask('POST', '/api/topics/mixed/records', { value: { base64: Buffer.from([8, 7]).toString('base64') } })
+  const files = [{ name: 'a.proto', text: 'syntax = "proto3"; message A { int32 amount = 1; }' }]
+  const { id } = (await ask('POST', '/api/protos', { files })).json
+  const { records } = (await ask('GET', `/api/topics/mixed/records?decode=true&proto=${id}`)).json
+  t.strictSame(
+    records.map((record) => record.decodedValue?.text),
+    ['{"amount":7}', order],
+  )
+})
+
 t.test('lists subjects, and describes one with its versions and rules', async (t) => {
   t.strictSame((await ask('GET', '/api/schemas')).json, {
     subjects: [{ subject: 'orders-value', schemaType: 'AVRO', version: 1, id: 1, deleted: false }],

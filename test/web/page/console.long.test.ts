@@ -153,6 +153,8 @@ t.test(
     await page.keyboard.press('Enter')
     await page.getByText('{"cents":5}').waitFor({ state: 'detached' })
     await page.getByText('{"cents":1999}').waitFor()
+    // The list is also empty while it loads.
+    t.equal(await page.getByText('{"cents":5}').count(), 0)
     t.equal(await page.getByRole('button', { name: /Send a record|Topic actions/ }).count(), 0)
     await navigate(page, 'Schemas')
     await page.getByRole('link', { name: 'payments-value' }).waitFor()

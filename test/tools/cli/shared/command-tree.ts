@@ -3,7 +3,7 @@ import type { Command } from 'commander'
 import { makeProgram } from '../../../../lib/tools/cli/program.ts'
 import { fullName } from '../../../../lib/tools/cli/shared/base-command.ts'
 
-const leavesOf = (command: Command): readonly Command[] =>
+export const leavesOf = (command: Command): readonly Command[] =>
   command.commands.length === 0 ? [command] : command.commands.flatMap(leavesOf)
 
 const placeholders = { partition: 't/0' }
@@ -20,6 +20,7 @@ export function allCommands() {
       ),
     ],
     options: command.options,
+    parameters: command.registeredArguments,
     has: (flag: string) => command.options.some(({ long }) => long === flag),
   }))
 }
