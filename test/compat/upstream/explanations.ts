@@ -86,7 +86,7 @@ const entries: Record<string, readonly (readonly [test: RegExp, failure: Matcher
   ],
   'subscription by regular expression': [
     [/HeartbeatWithRegularExpression/, /<1> but was: <2>|<2> but was: <3>/],
-    [/RegexWithDifferentMemberAcls/, lines(4095)],
+    [/HeartbeatWithRegex(WithDifferentMemberAcls)?$/, /^line 4095\b.*<0> but was: <1>/],
   ],
   'first assignment in a share group': [
     [/^ShareGroupHeartbeat.*BatchingDisabled/, lines(151, 285, 304, 334, 420, 457, 556, 602, 644, 697, 1032, 1056)],
