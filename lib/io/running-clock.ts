@@ -2,8 +2,8 @@
  * The clock of failure detectors, which counts only the time in which this process ran. A process that was suspended,
  * or blocked in one long call, could not read its sockets, so it must not blame its peers or its disk for the silence.
  *
- * The clock distinguishes a pause from idle time by a timer that fires late. That timer is frequent only while the
- * process has work, or has recently been paused. An idle process can miss a pause that ends before its next tick.
+ * The clock distinguishes a pause from idle time by a timer that fires late. That timer is frequent only after recent
+ * work, or after a recent pause. An idle process can miss a pause that ends before its next tick.
  *
  * Leases must use the real clock instead, because they end whether or not their holder runs.
  */
@@ -38,7 +38,7 @@ export class RunningClock implements Clock {
   #tickTimer: Timer | undefined
   /** The real time at which the next tick is due. */
   #tickDueAt: Millis = 0
-  /** The real time until which the ticks are frequent even without work. */
+  /** The real time until which the ticks are frequent. */
   #alertUntil: Millis
   #isClosed = false
 
@@ -79,8 +79,10 @@ export class RunningClock implements Clock {
 
   /** Reports that work begins at the real time `at`, so that a pause from now on is measured in full. */
   working(at: Millis): void {
+    // Pauses that repeat between the idle ticks would otherwise delay every request without ever being noticed.
+    this.#alertUntil = Math.max(this.#alertUntil, at + maxIdleTickMs)
     const leftMs = this.#tickDueAt - at
-    if (leftMs > tickMs || leftMs < tickMs / 2) this.#tick('working')
+    if (leftMs > tickMs || leftMs < tickMs / 2) this.#tick()
   }
 
   after(delayMs: Millis, callback: () => void): Timer {
@@ -90,7 +92,7 @@ export class RunningClock implements Clock {
     const check = (): void => {
       const leftMs = deadline - this.monotonic()
       // Wakeups are most of an idle node's CPU time, so a frequent tick that is due soon shares this one.
-      if (this.#readAt < this.#alertUntil && this.#tickDueAt - this.#readAt < tickMs / 2) this.#tick('waiting')
+      if (this.#readAt < this.#alertUntil && this.#tickDueAt - this.#readAt < tickMs / 2) this.#tick()
       const wasInterrupted = skippedMs !== this.#skippedMs
       skippedMs = this.#skippedMs
       if (wasInterrupted && leftMs > 0) timer = this.#real.after(leftMs, check)
@@ -112,11 +114,11 @@ export class RunningClock implements Clock {
     this.#tickTimer?.cancel()
   }
 
-  #tick(state: 'working' | 'waiting'): void {
+  #tick(): void {
     if (this.#isClosed) return
     this.monotonic()
     const delayMs = this.#readAt - this.#tickDueAt
-    const isFrequent = state === 'working' || this.#readAt < this.#alertUntil || this.#idleTickMs <= maxStepMs
+    const isFrequent = this.#readAt < this.#alertUntil || this.#idleTickMs <= maxStepMs
     this.#scheduleTick(isFrequent ? tickMs : untilSharedWakeup(this.#real.now(), this.#idleTickMs))
     this.onTick?.(delayMs)
   }
@@ -124,6 +126,6 @@ export class RunningClock implements Clock {
   #scheduleTick(delayMs: Millis): void {
     this.#tickTimer?.cancel()
     this.#tickDueAt = this.#readAt + delayMs
-    this.#tickTimer = this.#real.after(delayMs, () => this.#tick('waiting'))
+    this.#tickTimer = this.#real.after(delayMs, () => this.#tick())
   }
 }

@@ -34,14 +34,32 @@ t.test('after one pause of an idle process, the following pauses are measured in
   const pauses = []
   clock.onPause = (pauseMs) => pauses.push(pauseMs)
   await real.pass(60_000)
-  for (const pauseMs of [1000, 300, 300]) {
+  for (const pauseMs of [60_000, 300, 300]) {
     real.suspend(pauseMs)
     await real.pass(800)
   }
-  t.strictSame(pauses, [580, 300, 300])
+  t.strictSame(pauses, [59_580, 300, 300])
 })
 
-t.test('an idle process wakes up twice a second, and once more after each piece of work', async (t) => {
+t.test('one piece of work reveals pauses that repeat between the ticks of an idle process', async (t) => {
+  for (const runMs of [50, 100, 150, 200])
+    for (const startMs of [-runMs + 10, -runMs / 2, -10]) {
+      const real = new SimulatedClock()
+      const clock = new RunningClock(real)
+      let pauses = 0
+      clock.onPause = () => pauses++
+      await real.pass(60_000 + startMs)
+      clock.working(real.monotonic())
+      for (let round = 0; round < 4; round++) {
+        await real.pass(runMs)
+        real.suspend(500 - runMs)
+      }
+      await real.pass(1)
+      t.equal(pauses, 4, `the process runs for ${runMs} ms from ${startMs} ms`)
+    }
+})
+
+t.test('an idle process wakes up twice a second, and often for half a second after each piece of work', async (t) => {
   const real = new SimulatedClock()
   const clock = new RunningClock(real)
   await real.pass(60_000)
@@ -49,8 +67,8 @@ t.test('an idle process wakes up twice a second, and once more after each piece 
   clock.onTick = () => ticks.push(real.monotonic() - 60_000)
   await real.pass(1200)
   clock.working(real.monotonic())
-  await real.pass(800)
-  t.strictSame(ticks, [500, 1000, 1200, 1280, 1500, 2000])
+  await real.pass(1300)
+  t.strictSame(ticks, [500, 1000, 1200, 1280, 1360, 1440, 1520, 1600, 1680, 1760, 2000, 2500])
 })
 
 t.test('a timer fires after its delay in running time, unless it is cancelled', async (t) => {

@@ -93,6 +93,29 @@ t.test('five Produce requests of 1 MiB overlap, but requests of 4 MiB take turns
   }
 })
 
+t.test('requests of different sizes that finish out of order leave the whole limit to later ones', async (t) => {
+  const fixture = await Fixture.start(t)
+  const client = await fixture.client(t)
+  const send = (...mebibytes) => {
+    for (const size of mebibytes) {
+      const topicData = [{ name: 'a', partitionData: [{ index: 0, records: [Buffer.alloc(size << 20)] }] }]
+      client.send(encodeRequest(produce, 9, size, 'c', { acks: -1, timeoutMs: 1, topicData }))
+    }
+  }
+  send(4, 1)
+  await until('both requests have started', () => fixture.produced.length === 2)
+  for (const { answer } of fixture.produced.toReversed()) answer.resolve({ responses: [] })
+  await until('both requests have their responses', () => client.frames.length === 2)
+  send(2, 3, 2)
+  await until('two further requests have started', () => fixture.produced.length >= 4)
+  await settledOn(t, () => fixture.memory.heldBytes)
+  t.equal(fixture.produced.length, 4)
+  await until('all requests have their responses', () => {
+    for (const { answer } of fixture.produced) answer.resolve({ responses: [] })
+    return client.frames.length === 5
+  })
+})
+
 t.test('a request that cannot run concurrently waits for all earlier requests on its connection', async (t) => {
   const fixture = await Fixture.start(t)
   const client = await fixture.client(t)
