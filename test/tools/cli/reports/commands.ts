@@ -44,6 +44,8 @@ export interface Row {
   readonly after?: string
   /** For a reading command, returns the reported and the true value. */
   readonly compare?: (report, truth: Truth) => readonly [unknown, unknown]
+  /** Whether a node is missing from the report. It must respond within a limit that `--timeout` does not extend. */
+  readonly missesNode?: (report, condition: string) => boolean
   /** For a change, returns whether each of its parts has taken effect. */
   readonly effects?: (truth: Truth) => readonly Promise<boolean>[]
   /** Whether a failed command reports the change of its own resource as done. */
@@ -93,7 +95,12 @@ const lagOf = ({ groups }, { condition, down }: Truth) => {
   const isExcused = groups.some(({ lag }) => lag === null) && (down.length > 0 || condition === 'hidden')
   return [isExcused ? expected : groups.reduce((sum, { lag }) => sum + lag, 0), expected] as const
 }
-const lag: Row = { words: '@', invalid: 'missing', compare: lagOf }
+const lag: Row = {
+  words: '@',
+  invalid: 'missing',
+  compare: lagOf,
+  missesNode: ({ groups }, condition) => condition !== 'hidden' && count(groups || [], ({ lag }) => lag === null) > 0,
+}
 const dumpLog: Row = { words: '@/1', mayFail: 'offline', compare: (report) => [report.log.highWatermark, 1] }
 const verifyLog: Row = {
   words: '@',
@@ -150,7 +157,10 @@ export const reads: Readonly<Record<string, Row>> = {
     compare: (report) => [namesOf(report.configs, 'value'), ['-1']],
   },
   explain: { words: '@', compare: (report, { condition }) => [report.isCurrent && condition === 'leaderless', false] },
-  clients: { compare: (report, { down }) => ['incomplete' in report, down.length > 0] },
+  clients: {
+    compare: (report, { down }) => ['incomplete' in report, down.length > 0],
+    missesNode: (report) => 'incomplete' in report || JSON.stringify(report).includes('No broker has reported'),
+  },
   events: { words: '--topic @ --kind topic', compare: (report) => [report.change, 'created'] },
   dump: { words: '@ --to @.dump', invalid: 'missing', mayFail: 'offline', compare: (report) => [report.records, 2] },
   lag,

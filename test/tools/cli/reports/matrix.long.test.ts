@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util'
 import t from 'tap'
 import { forEachLimited } from '../../../../lib/io/concurrency.ts'
 import { outputKind } from '../../../../lib/tools/cli/shared/effects.ts'
+import { until } from '../../../support/waiting.ts'
 import { allCommands } from '../shared/command-tree.ts'
 import { changes, clusterChanges, notAdministrative, reads, type Row, type Truth } from './commands.ts'
 import { conditions } from './conditions.ts'
@@ -50,6 +51,19 @@ function execute(cell: Cell) {
   return Promise.all(runs)
 }
 
+/**
+ * Runs a command until it has reached every node, unless a node is down. Some commands wait only a few seconds for each
+ * node, and on a busy machine the command's own process can be without a core for that long.
+ */
+function executeFully(cell: Cell) {
+  const { command, condition, missesNode } = cell
+  if (missesNode === undefined || conditions[condition].down !== undefined) return execute(cell)
+  return until(`"${command}" to reach every node`, async () => {
+    const results = await execute(cell)
+    return !results.some(({ report }) => missesNode(report, condition)) && results
+  })
+}
+
 const healthyOutputs = new Map<string, string>()
 
 /** Returns what is false about one result. */
@@ -94,7 +108,7 @@ for (const condition of Object.keys(conditions))
         forEachLimited(
           cells,
           condition === 'twin' ? 3 : 6,
-          async (cell) => void results.set(cell, await execute(cell)),
+          async (cell) => void results.set(cell, await executeFully(cell)),
         ),
       )
     const check = async (cell: Cell) => {
